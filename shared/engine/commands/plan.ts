@@ -4,8 +4,10 @@ import { advised } from '../../errors/advice.ts';
 import type { Problem } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import type { Effect } from '../../model/approval/effect.ts';
-import type { JobOutcome } from '../../model/run/lines/line-result.ts';
+import { commandJobOf, commandPart } from '../../model/kinds/command.ts';
+import type { JobOutcome, ResultFields } from '../../model/run/lines/line-result.ts';
 import { needsEffects } from '../../model/run/run.ts';
+import type { SchemaForecast } from '../../model/schema/forecast.ts';
 import { leaves } from '../../plan/resolve.ts';
 import { effectOf } from '../inspect/effects.ts';
 import { recreateStep } from '../inspect/values/recreate-advice.ts';
@@ -14,6 +16,7 @@ import { blockedBy } from '../values/job-outcomes.ts';
 import { type CheckedOutputs, checkProductionOutputs } from '../values/production-outputs.ts';
 import { dueCommand, runEffect, unchangedCommand } from './change.ts';
 import { type CommandEvaluation, evaluateCommand } from './evaluate.ts';
+import { pendingMigrations } from './forecast.ts';
 import { interruptionStep } from './interrupted.ts';
 import type { CommandContext } from './records/context.ts';
 import { resultWithOutputs } from './records/values.ts';
@@ -33,11 +36,12 @@ export async function planCommand(job: CommandContext): Promise<JobOutcome> {
   const { problem } = reasons.length > 0 ? await checkRunnable(job, evaluation) : {};
   if (problem) return blockedBy(problem);
   const runs = reasons.length > 0 ? [runEffect(job, evaluation)] : [];
-  if (!last || !isInterrupted)
-    return { result: { ...dueCommand(job, evaluation), status: 'run', ...approvable('effects', runs) } };
+  const due = (): ResultFields =>
+    withForecast(dueCommand(job, evaluation), pendingMigrations(job, evaluation)?.forecast);
+  if (!last || !isInterrupted) return { result: { ...due(), status: 'run', ...approvable('effects', runs) } };
   return {
     result: {
-      ...(reasons.length > 0 ? dueCommand(job, evaluation) : unchangedCommand(job, evaluation)),
+      ...(reasons.length > 0 ? due() : unchangedCommand(job, evaluation)),
       status: 'todo',
       waitingFor: 'confirmation',
       manual: interruptionStep(job, last),
@@ -45,6 +49,9 @@ export async function planCommand(job: CommandContext): Promise<JobOutcome> {
     },
   };
 }
+
+const withForecast = (result: ResultFields, forecast: SchemaForecast | undefined): ResultFields =>
+  forecast ? { ...result, ...commandPart({ ...commandJobOf(result), forecast }) } : result;
 
 /** Finds why a command that is due cannot start. */
 export async function checkRunnable(job: CommandContext, { finding }: CommandEvaluation): Promise<CheckedOutputs> {

@@ -21,7 +21,14 @@ import {
   rollbackOf,
 } from '../../model/run/purpose/purpose.ts';
 import { traitsOf } from '../../model/run/purpose/purpose-traits.ts';
-import { environmentsOf, isDashboardRun, type Run, type RunScan, runScope } from '../../model/run/run.ts';
+import {
+  environmentsOf,
+  isDashboardRun,
+  needsForecast,
+  type Run,
+  type RunScan,
+  runScope,
+} from '../../model/run/run.ts';
 import type { RunUpdate } from '../../model/run/run-change.ts';
 import { ignoreRulesForLine } from '../../model/scan/ignored.ts';
 import { referencesIn, splitReference } from '../../plan/references.ts';
@@ -131,13 +138,14 @@ export async function prepareLines(
     await closeEarly(ports, run, 'failed', refusal);
     return false;
   }
-  const { gated, reviewsOnce } = { ...run.settings, ...update.settings };
+  const settings = { ...run.settings, ...update.settings };
   const context = {
     ports,
     run,
     loaded,
     predecessor: update.settings?.predecessor,
-    mayAsk: !lease && (gated ?? reviewsOnce ?? false),
+    mayAsk: !lease && (settings.gated ?? settings.reviewsOnce ?? false),
+    forecasts: !lease && needsForecast({ ...run, settings }),
   };
   const withBuilds = lease ? withRedeploys(ports, run, checked) : checked;
   const configured = await throughKinds(withBuilds, (kind, given) => kind.configure(context, given));

@@ -3,6 +3,7 @@ import type { Problem } from '../../errors/error.ts';
 import { sha256 } from '../../json/sha256.ts';
 import type { History, TableRows } from '../../ports/migration-history.ts';
 import type { EncryptedObjectRef } from '../iac/tool-work.ts';
+import type { PendingMigrations } from '../schema/forecast.ts';
 
 /** What a table lists instead of a file's name: a revision's id, a journal's time, or the name's number or its very digits. */
 export type KnownBy = 'revision' | 'time' | 'number' | 'digits';
@@ -136,6 +137,8 @@ export interface HistoryCheck {
   readonly ranOn?: DatabaseMarks;
   /** Only in a run that may ask for approval. */
   readonly added?: NewMigrations;
+  /** Only in a plan for a protected environment, if the files can be listed. A case without pending files is left out. */
+  readonly pending?: { readonly onSameDatabase?: PendingMigrations; readonly onNewDatabase?: PendingMigrations };
   /** Names the changed files that the line watches only in case its command reads them. */
   readonly outsideNote?: string;
   /** From the attempt in `ranOn`, which may be a renamed line's. */

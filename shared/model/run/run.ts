@@ -117,6 +117,10 @@ export const needsEffects = ({ settings, kind, request }: Run): boolean =>
   isScan(kind) ||
   hasPurpose({ request }, 'rollback-plan');
 
+/** Whether the run's plan says what its pending migrations did elsewhere. `exec` and scans only read what is live. */
+export const needsForecast = (run: WithPurpose & Pick<Run, 'settings'>): boolean =>
+  Boolean(run.settings.protects?.length) && !hasPurpose(run, 'exec', 'scan');
+
 /** Whether the run is a `forget` or `move`, which changes only the ledger. */
 export const keepsResources = (run: WithPurpose): boolean => traitsOf(run).keepsResources;
 

@@ -37,3 +37,16 @@ export interface SchemaForecast {
   /** The pending migrations that no evidence covers. Absent if there are none. */
   readonly unrehearsed?: Unrehearsed;
 }
+
+/** The migrations that a database has yet to run, and what is known of them when the run is prepared. */
+export interface PendingMigrations {
+  /** Empty if they cannot be listed. Any of the line's migrations may then be pending. */
+  readonly migrations: MigrationList;
+  readonly forecast: SchemaForecast;
+}
+
+/** @param why a clause in lower case. */
+export const withoutEvidence = (migrations: MigrationList, why?: string): SchemaForecast => ({
+  evidence: [],
+  unrehearsed: { ...migrations, ...(why !== undefined && { why }) },
+});

@@ -42,8 +42,8 @@ export const commandController: ControllerKind = {
     ),
   keepsSource: (ports, spec) => spec.deferred === undefined && commandLineOf(ports, spec)?.destroy !== undefined,
   watchFiles: watchCommands,
-  checkHistory: ({ ports, run, loaded, predecessor, mayAsk }, lines, archive) =>
-    withMigrations(ports, run, lines, loaded, { archive, predecessor, mayAsk }),
+  checkHistory: ({ ports, run, loaded, ...purpose }, lines, archive) =>
+    withMigrations(ports, run, lines, loaded, { ...purpose, archive }),
   prepareRemoval,
   async planTransfer(ports, run, selected) {
     const fates = await findHeirs(ports, run, selected);

@@ -9,10 +9,11 @@ import { findSkipped, lintLine } from '../../../engine/migrations/checks/lint.ts
 import { warnOfUndeclared } from '../../../engine/migrations/checks/undeclared.ts';
 import { calledCommands } from '../../../engine/migrations/guesses/index.ts';
 import { describeConflicts } from '../../../engine/migrations/history/conflicts.ts';
+import { findPending } from '../../../engine/migrations/history/pending.ts';
 import type { Findings } from '../../../engine/migrations/judge/wording.ts';
 import { declaredFiles, findUnreadable, listMigrations } from '../../../engine/migrations/listing/list.ts';
 import type { Conflict } from '../../../engine/migrations/model/migration.ts';
-import { isDefinite } from '../../../engine/migrations/model/record.ts';
+import { isDefinite, unpackMigrations } from '../../../engine/migrations/model/record.ts';
 import type { KeySources } from '../../../engine/migrations/tables/keys.ts';
 import { parentQuery, previewQuery } from '../../../engine/migrations/tables/queries.ts';
 import { identifyTools } from '../../../engine/migrations/tools/registry.ts';
@@ -39,6 +40,7 @@ import { scopePath } from '../../../table/keys.ts';
 import { foreignText } from '../../../text/quoted.ts';
 import { branchScopeOf } from '../../plan/default-names.ts';
 import type { LoadedPlan } from '../../plan/load-plan.ts';
+import type { PlanContext } from '../definition/controller-kind.ts';
 import { checkOutside } from './check-outside.ts';
 import { withDatabases } from './command-databases.ts';
 import {
@@ -48,6 +50,7 @@ import {
   type MigratingLine,
   migrationsOf,
 } from './earlier-migrations.ts';
+import { forecastLine } from './forecast-line.ts';
 import { type Context, judgeLine, whyNoPreview } from './judge-line.ts';
 import { storeNewMigrations } from './new-migrations.ts';
 
@@ -60,11 +63,8 @@ interface Checked {
   readonly warnings?: readonly Problem[];
 }
 
-interface Source {
+interface Source extends Pick<PlanContext, 'predecessor' | 'mayAsk' | 'forecasts'> {
   readonly archive: Uint8Array | undefined;
-  /** The scope whose ledger an apply would take over. */
-  readonly predecessor: string | undefined;
-  readonly mayAsk: boolean;
 }
 
 export async function withMigrations(
@@ -72,8 +72,9 @@ export async function withMigrations(
   run: Run,
   prepared: readonly PhaseLine[],
   loaded: LoadedPlan,
-  { archive, predecessor, mayAsk }: Source,
+  source: Source,
 ): Promise<readonly PhaseLine[]> {
+  const { archive, predecessor } = source;
   const plan = new Map([...loaded.lines, ...(loaded.leftOut ?? [])].map((line) => [line.id, line]));
   const lines = withDatabases(ports, plan, prepared);
   const hasApprover = isProtected(loaded.policy, run.environment);
@@ -102,7 +103,7 @@ export async function withMigrations(
   for (const { spec, command } of migrating)
     checks.set(
       spec.id,
-      command.migrations ? await checkLine(context, spec, command, mayAsk) : checkUndeclared(context, spec),
+      command.migrations ? await checkLine(context, spec, command, source) : checkUndeclared(context, spec),
     );
   return lines.map((line) => ({ ...line, spec: withChecks(line.spec, checks) }));
 }
@@ -114,7 +115,7 @@ function checkUndeclared({ ledger, tree }: Context, spec: LineSpec): Checked {
   return onSameDatabase ? { history: { onSameDatabase, ranOn: { resources: attempt.resources } } } : {};
 }
 
-async function checkLine(context: Context, spec: LineSpec, command: CommandLine, mayAsk: boolean): Promise<Checked> {
+async function checkLine(context: Context, spec: LineSpec, command: CommandLine, source: Source): Promise<Checked> {
   const { ports, run, tree, commits } = context;
   const declared = declaredFiles(tree, command);
   const unreadable = findUnreadable(tree, declared);
@@ -145,11 +146,15 @@ async function checkLine(context: Context, spec: LineSpec, command: CommandLine,
   const sources = { ...line, ofParent: parent?.atTip ?? [], recorded: recorded?.tableKeys };
   const request = causes && ranOn && { ...rebuildQueries(sources, causes), ranOn };
   const hasNone = earlier !== undefined && ![...current, ...ran].some(isDefinite);
-  const added = mayAsk ? await storeNewMigrations(ports, spec.id, files, ran) : undefined;
+  const added = source.mayAsk ? await storeNewMigrations(ports, spec.id, files, ran) : undefined;
+  const pending =
+    source.forecasts && current.length > 0
+      ? forecastLine(context, current, attempt && findPending(current, ran, unpackMigrations(record)))
+      : undefined;
   return {
     history: {
       ...[definedFields(findSkipped(facts, parent?.atFork)), ofOutside].reduce(withFindings, findings),
-      ...definedFields({ ranOn, earlier: warned, added }),
+      ...definedFields({ ranOn, earlier: warned, added, pending }),
       // A mistyped folder must not erase the record.
       record: (hasNone && recorded) || { ...record, ...definedFields({ outside }) },
     },

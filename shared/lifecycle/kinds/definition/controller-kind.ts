@@ -19,6 +19,8 @@ export interface PlanContext {
   readonly predecessor: string | undefined;
   /** The lines are about to be planned for an approval request. */
   readonly mayAsk: boolean;
+  /** They are about to be planned for a protected environment, also if nobody will be asked. */
+  readonly forecasts: boolean;
 }
 
 export interface RemovalContext {
