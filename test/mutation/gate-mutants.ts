@@ -393,6 +393,13 @@ export const gateMutants: readonly GateMutant[] = [
   },
   { name: 'a Neon reset is sent again by each attempt', edits: [skip('neon.reset-once')], test: 'MUT-245' },
   { name: 'an adopted Neon branch is reset', edits: [skip('neon.reset-only-ours')], test: 'MUT-246' },
+  { name: 'a copy keeps its source’s password', edits: [skip('neon.copy-own-password')], test: 'MUT-1160' },
+  { name: 'any Neon branch with its name serves as a copy', edits: [skip('neon.use-only-copies')], test: 'MUT-1161' },
+  {
+    name: 'any Neon branch with a copy’s name is deleted',
+    edits: [skip('neon.delete-only-copies')],
+    test: 'MUT-1162',
+  },
   {
     name: 'a written secret is recorded as a literal',
     edits: [setCondition('literal.not-secret', 'true')],

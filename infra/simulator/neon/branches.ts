@@ -35,7 +35,7 @@ export function createBranch(
     endpoints: input.endpoints.map((type) => ({ id: `ep-${wordy(source)}`, type, createdAt: at })),
     roles: input.parent.roles.map((role) => {
       const fresh = password(ctx);
-      return { name: role.name, password: input.parent.protected ? fresh : role.password, createdAt: at };
+      return { ...role, password: input.parent.protected && !role.unstored ? fresh : role.password, createdAt: at };
     }),
     databases: input.parent.databases.map((database) => ({ ...database, id: numeric(source, 900_000), createdAt: at })),
   };
@@ -58,6 +58,7 @@ export function resetPassword(ctx: Context, project: NeonProject, branch: NeonBr
     source: { salt: branch.id + role.password + (branch.restored?.at ?? ''), counter: 0, moment: 0 },
   };
   role.password = password(own);
+  delete role.unstored;
   return [begin(own, project, branch.id, 'apply_config', branch.endpoints[0]?.id)];
 }
 

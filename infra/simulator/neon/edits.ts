@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { editsOf, findOrThrow, pick, takeOut } from '../kit/edit.ts';
 import { numeric } from '../kit/ids.ts';
-import { createBranch, dropBranch, password, restoreBranch } from './branches.ts';
+import { createBranch, dropBranch, password, restoreBranch, wordy } from './branches.ts';
 import type { Context, NeonBranch, NeonProject } from './state.ts';
 
 const edit = editsOf<Context>();
@@ -53,6 +53,14 @@ export const neonEdits = {
     if (!found.roles.some((role) => role.name === owner))
       found.roles.push({ name: owner, password: password(ctx), createdAt: ctx.now });
     found.databases.push({ id: numeric(ctx.source, 900_000), name, owner, createdAt: ctx.now });
+  }),
+  /** Adds a role whose password Neon does not store. */
+  'neon.sqlRole': branchEdit({ name: z.string(), password: z.string() }, (found, ctx, role) => {
+    found.roles.push({ name: role.name, password: role.password, unstored: true, createdAt: ctx.now });
+  }),
+  /** Adds a read replica. */
+  'neon.replica': branchEdit({}, (found, ctx) => {
+    found.endpoints.push({ id: `ep-${wordy(ctx.source)}`, type: 'read_only', createdAt: ctx.now });
   }),
   'neon.protect': branchEdit({}, (found) => {
     found.protected = true;

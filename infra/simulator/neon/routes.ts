@@ -28,6 +28,8 @@
  * - N17 `expires_at` is at most 30 days ahead, a restore restarts it, and such a branch cannot have children. Verified;
  * statuses not.
  * - N18 A project's endpoints are listed in one response, each with its `branch_id`. Verified.
+ * - N19 A role whose password Neon does not have reveals an empty one, also on a child branch, until a reset. Not verified.
+ * - N20 A branch over the project's limit returns 422 BRANCHES_LIMIT_EXCEEDED. Reported by users, not verified.
  */
 
 import { randomUUID } from 'node:crypto';
@@ -62,7 +64,11 @@ export const neonRoutes: Routes<Context> = {
   [`GET ${branches}/:branch/roles`]: onBranch((_request, _ctx, _project, branch) =>
     ok({ roles: branch.roles.map((each) => shape.roleShape(branch, each, false)) }),
   ),
-  [`GET ${branches}/:branch/roles/:role/reveal_password`]: onRole(({ password }) => ok({ password })),
+  [`GET ${branches}/:branch/roles/:role/reveal_password`]: onRole((role, ctx) =>
+    ctx.state.settings.storePasswords === false
+      ? neonError(412, '', 'storing passwords is not enabled for the project')
+      : ok({ password: shape.storedPassword(role) }),
+  ),
   [`POST ${branches}/:branch/roles/:role/reset_password`]: onRole((role, ctx, project, branch) => {
     if (busy(ctx, project) || project.operations.some((each) => each.branchId === branch.id && each.unpolled))
       return locked();
@@ -164,6 +170,8 @@ function create(request: SimRequest, ctx: Context, project: NeonProject): SimRes
   const roots = project.branches.filter((each) => each.parentId === undefined);
   if (schemaOnly && roots.length >= (ctx.state.settings.rootBranches ?? 3))
     return neonError(422, 'ROOT_BRANCHES_LIMIT_EXCEEDED', 'root branches limit exceeded');
+  if (project.branches.length >= (ctx.state.settings.branches ?? Infinity))
+    return neonError(422, 'BRANCHES_LIMIT_EXCEEDED', 'branches limit exceeded');
   if (parent.expiry && !schemaOnly) return neonError(422, '', 'a branch that expires cannot have children');
   const expiry = stringOf(wanted['branch'], 'expires_at');
   const expiresAt = expiry === undefined ? undefined : Date.parse(expiry);
@@ -198,6 +206,7 @@ function update(request: SimRequest, ctx: Context, project: NeonProject, branch:
     return neonError(409, 'BRANCH_ALREADY_EXISTS', `branch with name "${name}" already exists`);
   branch.name = name ?? branch.name;
   if (typeof wanted['protected'] === 'boolean') branch.protected = wanted['protected'];
+  if (wanted['expires_at'] === null) delete branch.expiry;
   branch.updatedAt = ctx.now;
   return ok({ branch: shape.branchShape(ctx, project, branch), operations: [] });
 }

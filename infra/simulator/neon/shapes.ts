@@ -44,7 +44,7 @@ export function branchShape(ctx: Context, project: NeonProject, branch: NeonBran
 export function endpointShape(ctx: Context, project: NeonProject, branch: NeonBranch, endpoint: NeonEndpoint): Json {
   const ready = branch.readyAt <= ctx.now;
   return {
-    host: ctx.state.settings.localPort ? 'localhost' : hostOf(project, endpoint),
+    host: localAddress(ctx, branch)?.host ?? hostOf(project, endpoint),
     id: endpoint.id,
     project_id: project.id,
     branch_id: branch.id,
@@ -140,6 +140,15 @@ function hostOf(project: NeonProject, endpoint: NeonEndpoint, pooled = false): s
   return `${endpoint.id}${pooled ? '-pooler' : ''}.${project.region.replace('aws-', '')}.aws.neon.tech`;
 }
 
+/** Where a test serves the branch over TCP, if it does. */
+function localAddress(ctx: Context, branch: NeonBranch | undefined) {
+  const { localPort } = ctx.state.settings;
+  if (localPort) return { host: 'localhost', port: localPort, sslMode: 'require' };
+  return branch?.port === undefined ? undefined : { host: '127.0.0.1', port: branch.port, sslMode: 'disable' };
+}
+
+export const storedPassword = (role: NeonRole): string => (role.unstored ? '' : role.password);
+
 /** The connection string of one role to one database over one endpoint, password included. */
 export function connectionUri(
   ctx: Context,
@@ -149,15 +158,16 @@ export function connectionUri(
   database: string,
   pooled = false,
 ): string {
-  const { socketFolder, localPort } = ctx.state.settings;
-  const host = localPort ? `localhost:${localPort}` : hostOf(project, endpoint, pooled);
+  const { socketFolder } = ctx.state.settings;
   const branch = project.branches.find(({ endpoints }) => endpoints.includes(endpoint));
+  const local = localAddress(ctx, branch);
+  const host = local ? `${local.host}:${local.port}` : hostOf(project, endpoint, pooled);
   // PostgreSQL's clients prefer the `host` parameter to the host before the path.
   const query =
-    socketFolder && !localPort
+    socketFolder && !local
       ? `host=${encodeURIComponent(`${socketFolder}/${serverOf(branch?.id ?? '')}`)}`
-      : 'sslmode=require';
-  return `postgresql://${encodeURIComponent(role.name)}:${role.password}@${host}/${encodeURIComponent(database)}?${query}`;
+      : `sslmode=${local?.sslMode ?? 'require'}`;
+  return `postgresql://${encodeURIComponent(role.name)}:${storedPassword(role)}@${host}/${encodeURIComponent(database)}?${query}`;
 }
 
 export function connectionDetails(

@@ -11,6 +11,10 @@ export const settings = z.strictObject({
   unknownProjects,
   /** The most root branches in a project: 3 on Neon's free plan, which is the default. */
   rootBranches: z.number().int().positive().optional(),
+  /** The most branches in a project. Default: no limit. */
+  branches: z.number().int().positive().optional(),
+  /** Default: true. */
+  storePasswords: z.boolean().optional(),
   /** Connection strings lead to the Unix socket in `<socketFolder>/<serverOf(branch id)>`, where a test runs PostgreSQL. */
   socketFolder: z.string().optional(),
   /** Every endpoint is `localhost` at this port instead, where a test forwards to one branch. */
@@ -43,6 +47,8 @@ export interface NeonBranch {
   /** The latest restore, and the branch whose data it copied. */
   restored?: { readonly at: number; readonly from: string };
   expiry?: { at: number; readonly afterMs: number };
+  /** Its endpoints are at 127.0.0.1 and this port, where a test runs PostgreSQL. */
+  port?: number;
   readonly isDefault: boolean;
   protected: boolean;
   readonly createdAt: number;
@@ -63,6 +69,8 @@ export interface NeonEndpoint {
 export interface NeonRole {
   readonly name: string;
   password: string;
+  /** Neon does not have the password, as may happen if it was set with SQL. */
+  unstored?: boolean;
   readonly createdAt: number;
 }
 

@@ -25,6 +25,8 @@ import { stateDigest } from '../params/digest.ts';
 import { ignoredParent } from '../params/ignored-parent.ts';
 import { branchAccess } from './access.ts';
 import { connectionOf, resolveSelection, selectionOf, whyUnreachable } from './connection.ts';
+import { neonCopies } from './copies.ts';
+import { despiteCopies, isCopy } from './copy-removal.ts';
 import { creationOf, creationWarnings, withLimitHint } from './creation.ts';
 import { neonDatabases } from './databases.ts';
 import { isRoot, parentOf, reservedAs, usualParent } from './parent.ts';
@@ -130,11 +132,13 @@ export const branch: Op<LiveBranch> = {
     return found === undefined ? undefined : { ...resourceOf(found), key: resource.key };
   },
   listParams: [],
-  list: async (_params, call) => (await listBranches(call)).filter((found) => !isRoot(found)).map(resourceOf),
+  list: async (_params, call) =>
+    (await listBranches(call)).filter((found) => !isRoot(found) && !isCopy(found)).map(resourceOf),
   listMarked,
   adopt: adoptBranches,
   access: branchAccess,
   databases: neonDatabases,
+  copies: neonCopies,
 
   async read(params, call) {
     const name = keyText(params, 'name');
@@ -196,7 +200,7 @@ export const branch: Op<LiveBranch> = {
     const found = await findBranch(call, resource.id);
     if (found === undefined) return;
     const reserved = reservedAs(found);
-    if (reserved === undefined) return deleteAt(call, branchPath(call, found.id));
+    if (reserved === undefined) return despiteCopies(call, found.id, () => deleteAt(call, branchPath(call, found.id)));
     throw new LockkeeperError({
       code: 'PROVIDER_CONFLICT',
       message: `Lockkeeper will not delete Neon branch \`${found.name}\` in project \`${projectOf(call)}\`, because it is ${reserved}.`,
@@ -299,7 +303,7 @@ async function listMarked(call: OpCall): Promise<MarkedResource[]> {
   const resources: MarkedResource[] = [];
   for (const { mark, ...listed } of await listBranches(call)) {
     const found = mayBeOurSchemaCopy(listed) ? await findBranch(call, listed.id) : listed;
-    if (found && !reservedAs(found)) resources.push({ ...resourceOf(found), ...(mark && { mark }) });
+    if (found && !reservedAs(found) && !isCopy(found)) resources.push({ ...resourceOf(found), ...(mark && { mark }) });
   }
   return resources;
 }

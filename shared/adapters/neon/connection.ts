@@ -118,4 +118,8 @@ function unwrap<T>(result: PromiseSettledResult<T>): T {
   return result.value;
 }
 
-const withSuffix = (host: string, suffix: string): string => host.replace(/(-pooler)?\./, `${suffix}.`);
+/** A host's first label is the id of its endpoint, with `-pooler` for the pooler. */
+export const endpointIdOf = (host: string): string | undefined =>
+  /^(ep-[a-z0-9-]+?)(?:-pooler)?\.(?:.+\.)?neon\.tech$/.exec(host)?.[1];
+
+export const withSuffix = (host: string, suffix: string): string => host.replace(/(-pooler)?\./, `${suffix}.`);

@@ -2,6 +2,8 @@ import { orAbsent } from '../../http/absent.ts';
 import type { DatabaseOp } from '../../model/op/database.ts';
 import { oneValue } from '../../plan/params/param.ts';
 import { branchKey } from '../params/branch-key.ts';
+import { endpointIdOf } from './connection.ts';
+import { isCopy } from './copy-removal.ts';
 import { parentOf, reservedAs } from './parent.ts';
 import {
   connectionUriOf,
@@ -12,9 +14,8 @@ import {
   listProjectEndpoints,
 } from './requests.ts';
 
-/** A host's first label is the id of its endpoint, with `-pooler` for the pooler. */
 export const neonDatabases: DatabaseOp = {
-  serverOf: ({ host }) => /^(ep-[a-z0-9-]+?)(?:-pooler)?\.(?:.+\.)?neon\.tech$/.exec(host)?.[1],
+  serverOf: ({ host }) => endpointIdOf(host),
 
   urlOutput: 'direct_connection_string',
 
@@ -24,7 +25,8 @@ export const neonDatabases: DatabaseOp = {
     const found = await findBranch(call, id);
     const reserved = found && reservedAs(found);
     if (reserved) return `is ${reserved}`;
-    return (await listBranches(call)).some((one) => one.parent_id === id) ? 'has child branches' : undefined;
+    const hasChildren = (await listBranches(call)).some((one) => one.parent_id === id && !isCopy(one));
+    return hasChildren ? 'has child branches' : undefined;
   },
 
   async parentUrl(params, { database, role }, call) {

@@ -21,6 +21,7 @@ import {
   hasSchemaSource,
   type OperationRecord,
   operationList,
+  type ProjectEndpoint,
   projectEndpoints,
   roleList,
   rolePassword,
@@ -43,11 +44,16 @@ export const branchPath = (call: NeonCall, id: string): string => projectPath(ca
 /** The annotation that says which preview created a branch. */
 const ownerMark = 'lockkeeper-owner';
 
+/** The annotation of a short-lived copy. It stops matching if the branch is renamed or gets another parent. */
+const copyMark = 'lockkeeper-copy';
+const copyProof = (name: string, parentId: string | undefined): string => sha256(JSON.stringify([name, parentId]));
+
 export async function fetchBranchPage(call: NeonCall, query: BranchQuery): Promise<Page<BranchRecord>> {
   const page = await get(call, `${projectPath(call)}/branches`, branchPage, { ...query });
   const items = page.branches.map((found) => {
-    const mark = page.annotations?.[found.id]?.value?.[ownerMark];
-    return typeof mark === 'string' ? { ...found, mark } : found;
+    const { [ownerMark]: mark, [copyMark]: copy } = page.annotations?.[found.id]?.value ?? {};
+    const markedAsCopy = copy !== undefined && copy === copyProof(found.name, found.parent_id);
+    return { ...found, ...(typeof mark === 'string' && { mark }), ...(markedAsCopy && { markedAsCopy }) };
   });
   return { items, next: page.pagination?.next || undefined };
 }
@@ -109,6 +115,16 @@ export async function createBranch(
   return schemaOnly ? { ...created, branch: { ...created.branch, parent_id: parentId, schemaOnly } } : created;
 }
 
+/** Creates a short-lived copy with a read-write endpoint. Like {@link createBranch}, it is not safe to resend. */
+export async function createCopy(call: NeonCall, name: string, parentId: string, expiresAt: string): Promise<void> {
+  const body = {
+    branch: { name, parent_id: parentId, expires_at: expiresAt },
+    endpoints: [{ type: 'read_write' }],
+    annotation_value: { [copyMark]: copyProof(name, parentId) },
+  };
+  await call.http.send({ method: 'POST', path: `${projectPath(call)}/branches`, body, answer: z.unknown() });
+}
+
 /** Replaces the branch's data with the source's current data. Neon keeps no backup. */
 export async function restoreBranch(call: NeonCall, id: string, sourceId: string): Promise<void> {
   const body = { source_branch_id: sourceId };
@@ -118,7 +134,7 @@ export async function restoreBranch(call: NeonCall, id: string, sourceId: string
 export const listEndpoints = async (call: NeonCall, id: string): Promise<EndpointRecord[]> =>
   (await get(call, `${branchPath(call, id)}/endpoints`, endpointList)).endpoints;
 
-export const listProjectEndpoints = async (call: NeonCall): Promise<{ id: string; branch_id: string }[]> =>
+export const listProjectEndpoints = async (call: NeonCall): Promise<ProjectEndpoint[]> =>
   (await get(call, `${projectPath(call)}/endpoints`, projectEndpoints)).endpoints;
 
 export const listDatabases = async (call: NeonCall, id: string): Promise<DatabaseRecord[]> =>

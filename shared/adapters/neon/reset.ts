@@ -8,6 +8,7 @@ import { keyText, oneValue } from '../../plan/params/param.ts';
 import { startOfSecond } from '../../time/timestamps.ts';
 import { branchKey } from '../params/branch-key.ts';
 import { literalValue, shownLiteral } from '../params/created-fields.ts';
+import { despiteCopies } from './copy-removal.ts';
 import { unfinishedOperation, type Waiting, waitIfUnconfirmed } from './operations.ts';
 import { reservedAs } from './parent.ts';
 import { isMarkedForReset, restoreBranch } from './requests.ts';
@@ -80,7 +81,7 @@ export async function resetData(call: OpCall, branch: BranchRecord, due: DueRese
   const running = await unfinishedOperation(call, branch);
   if (running) return running;
   try {
-    await restoreBranch(call, branch.id, due.parentId);
+    await despiteCopies(call, branch.id, () => restoreBranch(call, branch.id, due.parentId));
   } catch (error) {
     return waitIfUnconfirmed('reset from the parent', error);
   }

@@ -20,6 +20,8 @@ export type BranchRecord = z.infer<typeof branchRecord> & {
   readonly schemaOnly?: true;
   /** In a list: the owner's mark. */
   readonly mark?: string;
+  /** In a list: Lockkeeper created it as a short-lived copy, under this name and parent. */
+  readonly markedAsCopy?: true;
 };
 
 export const lastResetOf = (branch: BranchRecord): string => branch.last_reset_at ?? 'never';
@@ -46,7 +48,14 @@ export const branchPage = z.object({
 });
 const oneBranch = z.object({ branch: branchRecord });
 export const endpointList = z.object({ endpoints: z.array(endpointRecord) });
-export const projectEndpoints = z.object({ endpoints: z.array(z.object({ id: z.string(), branch_id: z.string() })) });
+const projectEndpoint = z.object({
+  id: z.string(),
+  branch_id: z.string(),
+  host: z.string().optional(),
+  type: z.string().optional(),
+});
+export type ProjectEndpoint = z.infer<typeof projectEndpoint>;
+export const projectEndpoints = z.object({ endpoints: z.array(projectEndpoint) });
 export const databaseList = z.object({ databases: z.array(databaseRecord) });
 export const connectionUri = z.object({ uri: z.string().min(1) });
 export const annotatedBranch = oneBranch.extend({

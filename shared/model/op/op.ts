@@ -8,6 +8,7 @@ import type { Params, ProviderBlock, ReleaseContext } from '../config/plan.ts';
 import type { Access } from './access.ts';
 import type { Connection, LastWrite, OpCall } from './call.ts';
 import type { DatabaseOp } from './database.ts';
+import type { DatabaseCopies } from './database-copy.ts';
 import type { ActionOp, CommandOp, ManualOp, RedeployOp, StackOp, StoredRequest } from './kinds.ts';
 import type {
   Applied,
@@ -195,6 +196,8 @@ export interface Op<L = unknown> {
   readonly sharedSettingHint?: string;
   /** Set if the op's resources are PostgreSQL servers. */
   readonly databases?: DatabaseOp;
+  /** Set if the op's account can copy a PostgreSQL server for a rehearsal. */
+  readonly copies?: DatabaseCopies;
   /** Set if the op is a manual step. */
   readonly manual?: ManualOp;
   /** Set if the op is a one-time action. */

@@ -1,4 +1,7 @@
 /** The simulator, with a PostgreSQL server for each Neon branch. Its connection strings really connect. */
+import { once } from 'node:events';
+import { type AddressInfo, connect, createServer, type Server } from 'node:net';
+import { pipeline } from 'node:stream';
 import pg from 'pg';
 import { type NeonBranch, serverOf } from '../../../infra/simulator/neon/state.ts';
 import { type Sim, type SimOptions, startSim } from '../../../infra/simulator/sim.ts';
@@ -17,8 +20,14 @@ export interface PostgresSim extends Sim {
   urlOf(branch: string): string;
 }
 
-export async function startPostgresSim(options: SimOptions = {}): Promise<PostgresSim> {
+export interface PostgresSimOptions extends SimOptions {
+  /** Each branch is at 127.0.0.1 and a port of its own, without TLS, instead of a Unix socket. A rehearsal needs this. */
+  readonly tcp?: boolean;
+}
+
+export async function startPostgresSim({ tcp, ...options }: PostgresSimOptions = {}): Promise<PostgresSim> {
   const servers = openServers();
+  const fronts = new Map<string, Server>();
   const served = new Map<string, NeonBranch>();
   const sim = await startSim({
     ...options,
@@ -28,24 +37,43 @@ export async function startPostgresSim(options: SimOptions = {}): Promise<Postgr
         if (branches.some((branch) => branch.id === id)) continue;
         servers.remove(serverOf(id));
         served.delete(id);
+        fronts.get(id)?.close();
+        fronts.delete(id);
       }
       for (const branch of branches) {
         update(servers, branch, served.get(branch.id));
         served.set(branch.id, structuredClone(branch));
+        if (tcp && !fronts.has(branch.id)) fronts.set(branch.id, openFront(servers, branch));
       }
     },
   });
   sim.control.set({ neon: { socketFolder: servers.folder } });
+  await Promise.all([...fronts.values()].map((front) => front.listening || once(front, 'listening')));
   return {
     ...sim,
     urlOf(name) {
       const branch = [...served.values()].find((one) => one.name === name);
       if (!branch) throw new Error(`there is no Neon branch ${name}`);
       const [role, database] = [branch.roles[0], branch.databases[0]];
+      const port = (fronts.get(branch.id)?.address() as AddressInfo | null | undefined)?.port;
+      if (port)
+        return `postgresql://${role?.name}:${role?.password}@127.0.0.1:${port}/${database?.name}?sslmode=disable`;
       return `postgresql://${role?.name}:${role?.password}@neon/${database?.name}?host=${servers.folder}/${serverOf(branch.id)}`;
     },
-    stop: () => sim.stop().finally(servers.close),
+    stop() {
+      for (const front of fronts.values()) front.close();
+      return sim.stop().finally(servers.close);
+    },
   };
+}
+
+/** Forwards a loopback port to the branch's socket. The port is known before the simulator's next request. */
+function openFront(servers: Servers, branch: NeonBranch): Server {
+  const socket = `${servers.folder}/${serverOf(branch.id)}/.s.PGSQL.5432`;
+  const front = createServer({ noDelay: true }, (client) => pipeline(client, connect(socket), client, () => {}));
+  return front.listen(0, '127.0.0.1', () => {
+    branch.port = (front.address() as AddressInfo).port;
+  });
 }
 
 /** Brings a branch's server from the state `served` to the state `branch`. */
