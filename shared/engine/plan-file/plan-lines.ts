@@ -4,7 +4,7 @@ import { combinedError } from '../../errors/details.ts';
 import { codedError, LockkeeperError, type Problem } from '../../errors/error.ts';
 import { canonicalJson } from '../../json/canonical-json.ts';
 import { sha256 } from '../../json/sha256.ts';
-import type { ActiveLine, PlanLine } from '../../model/config/plan.ts';
+import type { ActiveLine, Plan, PlanLine } from '../../model/config/plan.ts';
 import type { OpRegistry } from '../../model/op/op.ts';
 import type { Run } from '../../model/run/run.ts';
 import { activateLines } from '../../plan/activate.ts';
@@ -31,6 +31,8 @@ export interface PlanLines {
   readonly declared: readonly PlanLine[];
   /** Those of the declared lines that the environment has. */
   readonly lines: readonly ActiveLine[];
+  /** Also those of adapters without a line. Absent if the lines come from several commits. */
+  readonly providers?: Plan['providers'];
   readonly hash: string;
   /** Digest of what recipes contribute to the lines. */
   readonly recipes?: string | undefined;
@@ -58,6 +60,7 @@ export async function readPlanLines(
   return {
     bytes,
     declared: plan.lines,
+    providers: plan.providers,
     hash: plan.hash,
     recipes,
     rollback: plan.rollback,

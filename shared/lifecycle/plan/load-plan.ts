@@ -42,7 +42,7 @@ export async function loadPlan(
   run: PlanLocation,
   given?: PlanLines,
 ): Promise<LoadedPlan> {
-  const { bytes, hash, recipes, rollback, onFailure, lines, inactive, declared, warnings } =
+  const { bytes, hash, recipes, rollback, onFailure, lines, inactive, declared, providers, warnings } =
     given ?? (await readPlanLines(ports, run));
   const text = await fetchPolicyText(ports, run.repository);
   const policy = parsePolicyText(ports, text);
@@ -70,6 +70,7 @@ export async function loadPlan(
     onFailure,
     lines,
     inactive,
+    ...definedFields({ providers }),
     warnings: [...warnings, ...(given ? [] : await policyChangeWarnings(ports, run)), ...policyWarnings, ...ofGuards],
     policy,
     source,
