@@ -12,6 +12,7 @@ import { emptyRegistryVariables, openToolchain, type Toolchain } from '../toolch
 import { checkConnections } from './connections/check.ts';
 import { watchDatabase } from './history/watch.ts';
 import { declaredOutputs, outputFailure, readOutputsFile, withEarlierValues } from './outputs.ts';
+import { watchSchema } from './schema/watch.ts';
 
 /**
  * Runs `setup`, then the command. The failure's cause tells the engine how far it got: `init-failed` and `tool-missing`
@@ -40,8 +41,11 @@ export const commandJob: JobDriver<CommandWork> = {
       ...work.command.environment,
       ...connections.variables,
     };
+    const readDifference = await watchSchema(job, tree);
     const database = await watchDatabase(job, tree);
+    const began = performance.now();
     const end = await runStep(log, run, { ...work.command, environment }, { [outputVariable]: file });
+    const durationMs = performance.now() - began;
     // A command that failed may still have printed a sensitive output.
     const written = readOutputsFile(file);
     for (const [name, value] of [...written.values, ...(written.ambiguous ?? []), ...(written.replaced ?? [])])
@@ -60,6 +64,7 @@ export const commandJob: JobDriver<CommandWork> = {
         ...failure,
         ...(!isUnknown && { outputs: withEarlierValues(outputs, written, log) }),
         ...(failure.cause === 'apply-failed' && (await database?.afterFailure())),
+        ...(await readDifference(end, durationMs)),
       });
     return {
       did: 'applied',
@@ -68,6 +73,7 @@ export const commandJob: JobDriver<CommandWork> = {
       resources: [],
       outputs,
       ...(await database?.afterSuccess()),
+      ...(await readDifference(end, durationMs)),
     };
   },
 };

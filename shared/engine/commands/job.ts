@@ -26,6 +26,7 @@ import { toolOutputStep } from '../stacks/job/problem.ts';
 import { storeToolOutput } from '../stacks/job/result.ts';
 import { assumeRole } from '../stacks/job/role-access.ts';
 import { runUnderLease, type ToolRunStatus, withholdInput } from '../stacks/job/run.ts';
+import { reportedSchema } from './databases/reported-schema.ts';
 import type { CommandValues } from './records/values.ts';
 import type { Written } from './teardown/teardowns.ts';
 
@@ -148,9 +149,12 @@ async function describe(job: StackContext & LeasedLine, ran: Ended): Promise<End
     code,
     message: `Line ${line.spec.id}: ${ports.redactor.mask(message)}`,
   }));
-  const stored = found?.toolOutput
-    ? { toolOutput: await storeToolOutput(ports, { run: run.id, line: line.spec.id }, found.toolOutput) }
-    : {};
+  const stored = {
+    ...(found?.toolOutput && {
+      toolOutput: await storeToolOutput(ports, { run: run.id, line: line.spec.id }, found.toolOutput),
+    }),
+    ...definedFields({ schema: reportedSchema(found, record, ports.redactor) }),
+  };
   if (found?.did === 'applied') {
     const { outputs, unrecorded, lagging, recordedEarlier } = found;
     return { outcome: 'succeeded', record, outputs, stored, warnings, unrecorded, lagging, recordedEarlier };

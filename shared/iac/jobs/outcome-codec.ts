@@ -11,6 +11,7 @@ import { editKinds, editStatuses } from '../../model/iac/known-edit.ts';
 import { maxDigestsLength, maxParts, maxSampled } from '../../model/iac/state-facts.ts';
 import { type JobOutcome, type JobResult, type StackResult, toolWarnings } from '../../model/iac/tool-work.ts';
 import { maxAttributeDigests } from '../diff/attribute-digests.ts';
+import { schemaRecord } from './schema-codec.ts';
 
 const text = z.string().max(4096);
 const scalar = z.union([z.string(), z.number(), z.boolean()]);
@@ -173,6 +174,7 @@ const failure = z.object({
       recordedEarlier: z.array(text),
     })
     .optional(),
+  schema: schemaRecord,
   planned: plan.optional(),
   drift: z.array(drift).optional(),
   state: state.optional(),
@@ -190,6 +192,7 @@ const applied = z.object({
   unrecorded: z.array(text).optional(),
   lagging: z.array(text).optional(),
   recordedEarlier: z.array(text).optional(),
+  schema: schemaRecord,
 });
 
 export const stackResult = z.discriminatedUnion('did', [

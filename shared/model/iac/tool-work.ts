@@ -2,6 +2,7 @@ import type { DriftFields } from '../../drift/format/record.ts';
 import type { Fingerprint } from '../../secrets/fingerprint.ts';
 import type { CloudIdentities } from '../config/cloud-access.ts';
 import type { Scalar } from '../config/plan.ts';
+import type { SchemaRecord } from '../schema/difference.ts';
 import type { ClusterWork, Hook, HookChange, KeptObject, TakenObject } from './cluster-work.ts';
 import type { KnownEdit } from './known-edit.ts';
 import type { AppliedValues, StateFacts } from './state-facts.ts';
@@ -292,6 +293,8 @@ export interface ToolFailure {
   readonly outputs?: Readonly<Record<string, StackOutput>>;
   /** For a command with `migrations`: how far each got. Absent if that is unknown. */
   readonly migrations?: FailedMigrations;
+  /** For a command: what it did to its database. */
+  readonly schema?: SchemaRecord;
   /** The plan, if planning finished before the failure. */
   readonly planned?: StackPlan;
   /** For a failed plan: the resources in the state, as drift records with `fellBackFrom`. */
@@ -380,6 +383,7 @@ export type StackResult =
       readonly lagging?: readonly string[];
       /** The migrations that the table had before the command started. */
       readonly recordedEarlier?: readonly string[];
+      readonly schema?: SchemaRecord;
     };
 
 export type ToolOutcome = JobOutcome<StackResult>;

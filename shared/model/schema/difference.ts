@@ -3,19 +3,22 @@
  * is no loss. It holds the names of objects and types, and never a literal, an expression or a row's value.
  */
 
-export type ObjectKind =
-  | 'schema'
-  | 'table'
-  | 'column'
-  | 'index'
-  | 'constraint'
-  | 'view'
-  | 'sequence'
-  | 'type'
-  | 'function'
-  | 'trigger'
-  | 'policy'
-  | 'extension';
+export const objectKinds = [
+  'schema',
+  'table',
+  'column',
+  'index',
+  'constraint',
+  'view',
+  'sequence',
+  'type',
+  'function',
+  'trigger',
+  'policy',
+  'extension',
+] as const;
+
+export type ObjectKind = (typeof objectKinds)[number];
 
 interface SchemaObject {
   readonly kind: ObjectKind;
@@ -31,7 +34,7 @@ export type Alteration = 'not-null' | 'nullable' | 'default' | 'definition';
 export type SchemaChange = SchemaObject &
   (
     | { readonly is: 'added' | 'dropped' }
-    /** The table had rows, and has new storage without any, as after `TRUNCATE`. */
+    /** The table has new storage without its earlier rows, as after `TRUNCATE`. */
     | { readonly is: 'emptied' }
     /** The table has new storage, which PostgreSQL writes under an exclusive lock. */
     | { readonly is: 'rewritten' }
@@ -39,6 +42,9 @@ export type SchemaChange = SchemaObject &
     | { readonly is: 'retyped'; readonly from: string; readonly to: string }
     | { readonly is: 'altered'; readonly how: Alteration }
   );
+
+/** `bytes` is for the JSON of `changes`. A line's item, a report and a receipt each hold it, and a forecast holds several. */
+export const differenceLimits = { changes: 100, bytes: 12_000, nameLength: 256 };
 
 export interface SchemaDifference {
   readonly is: 'read';

@@ -10,6 +10,12 @@ function toolsRunBy({ root, command }: CommandWork, tree: SourceTree): Migration
   return migrationTools.filter(({ program }) => program?.test(text));
 }
 
+/** Whether it runs a tool that changes schemas, with or without migration files. */
+export function runsSchemaTool({ root, command }: CommandWork, tree: SourceTree): boolean {
+  const text = calledCommands(tree, root.path, command.text);
+  return migrationTools.some(({ program, push }) => program?.test(text) || push?.test(text));
+}
+
 /** The one PostgreSQL URL that a migration command is meant to use, or undefined if that is unknown. */
 export const migratedUrl = (work: CommandWork, tree: SourceTree): string | undefined =>
   work.migrations && (work.connectsTo || toolsRunBy(work, tree).length > 0) ? soleUrl(work) : undefined;
@@ -22,7 +28,7 @@ export function firstRead(work: CommandWork, tree: SourceTree): 'all' | 'other' 
 }
 
 /** SQLAlchemy names its driver in the scheme, as in `postgresql+psycopg2:`. */
-const withoutDriver = (value: string): string => value.replace(/^postgres(?:ql)?\+\w+:/, 'postgresql:');
+export const withoutDriver = (value: string): string => value.replace(/^postgres(?:ql)?\+\w+:/, 'postgresql:');
 
 function soleUrl({ connectsTo, command }: CommandWork): string | undefined {
   const isUrl = (value: string): boolean => /^postgres(ql)?:/.test(value);
@@ -40,7 +46,7 @@ type Variables = Readonly<Record<string, string>>;
  * The URL for a host's variable and those that share its prefix, such as DB_HOST, DB_USER, DB_PASSWORD and DB_NAME.
  * Undefined if a part is missing or ambiguous, because a guess could lead to another database's table.
  */
-function urlFromParts(variables: Variables, hostVariable: string): string | undefined {
+export function urlFromParts(variables: Variables, hostVariable: string): string | undefined {
   const prefix = /^(.*?)(?:HOST(?:_?NAME)?|SERVER)$/i.exec(hostVariable)?.[1];
   if (prefix === undefined) return undefined;
   const related = Object.entries(variables).filter(([name, value]) => name.startsWith(prefix) && value !== '');

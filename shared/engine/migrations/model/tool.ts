@@ -11,6 +11,8 @@ import { type RecordedMigration, shortDigest } from './record.ts';
 export interface MigrationTool {
   /** Matches a command that runs the tool. */
   readonly program?: RegExp;
+  /** Matches a command that changes the schema without migrations, if `program` does not. */
+  readonly push?: RegExp;
   readonly files?: FileRules;
   readonly order?: OrderRules;
   readonly table?: HistoryTable;

@@ -13,6 +13,7 @@ const configuredSeeds = ({ tree, root }: SeedSearch): string[] =>
 
 export const prisma: MigrationTool = {
   program: /\bprisma\S* migrate\b/,
+  push: /\bprisma\S* db (?:push|execute)\b/,
   files: {
     runs: migrationFile,
     ignored: /^(?:migration_lock\.toml|schema\.prisma)$/,
