@@ -25,6 +25,7 @@ export async function showPlan({ store, repository, digest = '', full, flags }: 
   const { document, approvalRequests, shown } = plan;
   const outcomes = await describeClosedRequests(store, plan);
   const diffs = full ? await diffsOf(store, plan) : undefined;
+  const now = store.clock.now();
   const hint = shown && !full ? valuesHint(shown, plan.digest) : [];
   return {
     exit: 0,
@@ -40,14 +41,14 @@ export async function showPlan({ store, repository, digest = '', full, flags }: 
         askedAt,
         expiresAt: isoTime(expiresAt),
       })),
-      changes: shown ? shown.lines.map(({ id, changes }) => ({ line: id, changes })) : null,
+      changes: shown ? shown.lines.map(({ id, changes, forecast }) => ({ line: id, changes, ...(forecast && { forecast }) })) : null,
       ...(shown?.overwrites && { overwrites: shown.overwrites }),
       ...(diffs ? { diffs } : {}),
     },
     text: ({ paint, columns }) =>
       [
         wrapLines(
-          planText(plan, { paint, reader: readerOf(flags, shown) }, (run, q) => outcomes.get(`${run}#${q}`), full),
+          planText(plan, { paint, reader: readerOf(flags, shown), now }, (run, q) => outcomes.get(`${run}#${q}`), full),
           columns,
         ),
         ...(hint.length > 0

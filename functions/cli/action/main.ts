@@ -65,7 +65,7 @@ export async function main(stdout: OutputStream, { clock, ...runner }: Runner = 
     console.end();
     return { ...finished, comment: await commentOn(finished, context, clock) };
   });
-  const report = buildStepReport(outcome, redactor);
+  const report = buildStepReport(outcome, redactor, runner.environment);
   const hasOutputs = publish(report, stdout, runner.environment);
   return report.exit === 0 && !hasOutputs && outcome.step && needsOutput(outcome.step.invocation)
     ? codes.WRITE_FAILED.exit

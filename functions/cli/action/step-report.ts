@@ -11,6 +11,7 @@ import type { CommandResult } from '../../queries/result.ts';
 import { readPlanFile } from '../checkout/project/plan-file.ts';
 import type { CommentOutcome } from '../ci/comment-result.ts';
 import { deniedIn, type EnvironmentSummary } from '../commands/validate.ts';
+import type { Context } from '../model/context.ts';
 import { maskedJson } from '../output/console.ts';
 import { buildEnvelope } from '../output/envelope.ts';
 import { type Findings, findingsMarkdown, maxSummaryLength, resultMarkdown } from '../output/markdown.ts';
@@ -44,7 +45,7 @@ const skipNotices = {
   dependabot: 'Dependabot’s pull requests are only validated, unless the state’s secrets are Dependabot secrets too.',
 } as const;
 
-export function buildStepReport(outcome: StepOutcome, redactor: Redactor): StepReport {
+export function buildStepReport(outcome: StepOutcome, redactor: Redactor, environment: Context['environment'] = {}): StepReport {
   const { step, result, skipped, comment } = outcome;
   const { command = 'validate' } = step?.inputs ?? {};
   const reader = step ? readerOf(step.invocation, result.report) : anyReader;
@@ -76,7 +77,7 @@ export function buildStepReport(outcome: StepOutcome, redactor: Redactor): StepR
     outputs: outputsOf(outcome, redactor),
     summary:
       step && (report || hasTextSummary(outcome))
-        ? resultMarkdown(result, step.invocation, redactor, maxSummaryLength)
+        ? resultMarkdown(result, step.invocation, { redactor, environment }, maxSummaryLength)
         : findingsMarkdown(title, findings, reader),
     json: maskedJson(step ? envelope : { ...envelope, command: null }, redactor, 2),
   };

@@ -61,7 +61,7 @@ export async function commentResult(
       const path = pathOf(part.report?.plan.path ?? input.plan);
       return {
         label: redactor.maskJson({ environment, path, job, at: clock.now(), ...ledgerFacts(part.report) }),
-        render: (longest) => resultMarkdown(part, input, redactor, longest),
+        render: (longest) => resultMarkdown(part, input, context, longest),
       };
     });
     thread = await openThread(context, pullRequest);

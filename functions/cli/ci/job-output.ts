@@ -57,7 +57,7 @@ export async function withJobOutput(
   if (!isMarkdown) return result;
   // Only Markdown goes to stdout: others will read it.
   const { pieces: _pieces, commandOutput: _commandOutput, ...shown } = result;
-  return { ...shown, text: () => resultMarkdown(result, input, context.redactor, maxSummaryLength) };
+  return { ...shown, text: () => resultMarkdown(result, input, context, maxSummaryLength) };
 }
 
 function checkFlags({ format, json, stream, text, output, comment, installation, sim }: Invocation): void {

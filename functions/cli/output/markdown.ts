@@ -3,7 +3,6 @@
 import type { Reader } from '../../../shared/advice/reader.ts';
 import { everyProblem } from '../../../shared/errors/details.ts';
 import type { Problem } from '../../../shared/errors/error.ts';
-import type { Redactor } from '../../../shared/redact/redactor.ts';
 import { renderComment } from '../../../shared/render/github/comment.ts';
 import { problemText } from '../../../shared/render/github/markdown-view.ts';
 import { message, plain, preformatted } from '../../../shared/render/text/escape.ts';
@@ -11,7 +10,11 @@ import { count } from '../../../shared/render/text/labels.ts';
 import { type Block, shorten } from '../../../shared/render/text/shorten.ts';
 import { readerOf } from '../../queries/reader.ts';
 import { type CommandResult, plainScreen } from '../../queries/result.ts';
+import { hostFilesUrl } from '../checkout/git/ci-variables.ts';
+import type { Context } from '../model/context.ts';
 import type { Invocation } from '../model/input.ts';
+
+type Job = Pick<Context, 'redactor' | 'environment'>;
 
 export interface Findings {
   readonly errors: readonly Problem[];
@@ -28,14 +31,14 @@ const frameLength = 1_500;
 export const resultsByPlan = (result: CommandResult): readonly CommandResult[] => result.parts ?? [result];
 
 /** Masks before rendering, because escaping or shortening a secret would hide it from the redactor. */
-export function resultMarkdown(result: CommandResult, input: Invocation, redactor: Redactor, longest: number): string {
+export function resultMarkdown(result: CommandResult, input: Invocation, job: Job, longest: number): string {
   const parts = resultsByPlan(result);
   const render = (part: CommandResult): string =>
-    (part.report ? runMarkdown : textMarkdown)(part, input, redactor, longest / parts.length);
+    (part.report ? runMarkdown : textMarkdown)(part, input, job, longest / parts.length);
   return parts.map(render).join('\n');
 }
 
-function runMarkdown(result: CommandResult, input: Invocation, redactor: Redactor, longest: number): string {
+function runMarkdown(result: CommandResult, input: Invocation, { redactor, environment }: Job, longest: number): string {
   const { installation } = input;
   const report = redactor.maskJson(result.report as NonNullable<typeof result.report>);
   const reader = readerOf(input, report);
@@ -46,11 +49,12 @@ function runMarkdown(result: CommandResult, input: Invocation, redactor: Redacto
     ...(input.sim ? ['Simulated: no real provider was called.'] : []),
   ];
   const options = { longest, note: notes.join('\n\n') } as const;
-  return renderComment({ ...report, reader }, options).body;
+  const filesUrl = hostFilesUrl(environment, report.repository.name, report.commit);
+  return renderComment({ ...report, reader, filesUrl }, options).body;
 }
 
 /** For a command that failed before its run, or that reports no run. */
-function textMarkdown(result: CommandResult, input: Invocation, redactor: Redactor, longest: number): string {
+function textMarkdown(result: CommandResult, input: Invocation, { redactor }: Job, longest: number): string {
   const { problem, document, exit } = result;
   const errors = problem ? redactor.maskJson(everyProblem(problem)) : [];
   const hasText = Object.keys(document).length > 0;

@@ -228,9 +228,19 @@ export interface ChangeGroup extends Omit<ChangeView, 'label'> {
   readonly after?: readonly string[] | undefined;
 }
 
+export interface SchemaView {
+  /** Dropped or emptied tables, and dropped columns. */
+  readonly losses: readonly string[];
+  readonly groups: readonly {
+    readonly name: string;
+    readonly title: string | undefined;
+    readonly texts: readonly string[];
+  }[];
+}
+
 export interface MigrationsView {
   /** `text` is absent if the user may not read it, or if `remark` says why. */
-  readonly files: readonly { readonly path: string; readonly remark: string; readonly text?: string | undefined }[];
+  readonly files: readonly { readonly path: string; readonly url: string | undefined; readonly remark: string; readonly text?: string | undefined }[];
   readonly omitted: number;
 }
 
@@ -272,6 +282,7 @@ export interface RunView extends RunSummary, Offered {
   readonly summary: string | undefined;
   /** The lines that a rollback leaves out because they would lose something. */
   readonly losses?: readonly string[] | undefined;
+  readonly schema?: SchemaView | undefined;
   /** The button among `buttons` that takes this release back. */
   readonly rollback: ButtonView | undefined;
   /** The run that this one waits for, or that has taken its place. `digest` is the plan for which it awaits approval. */
@@ -321,6 +332,8 @@ export interface ApprovalView extends ScopeView, Offered {
   readonly context: readonly string[];
   /** What may be lost besides the changes that delete or replace, as in a migration. */
   readonly unknowns: readonly string[];
+  /** What its migrations did elsewhere. */
+  readonly schema: SchemaView | undefined;
   /** What approving does besides the changes. */
   readonly effects: readonly string[];
   /** How to decide, if the policy does not allow the user's channel. */

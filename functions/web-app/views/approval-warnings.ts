@@ -15,6 +15,7 @@ import { originTexts } from '../../../shared/render/text/run/promotion.ts';
 import { rollbackAdvice } from '../../../shared/render/text/run/rollback-text.ts';
 import type { ReadReport } from '../../../shared/render/text/shown-report.ts';
 import { isToolLine } from '../../../shared/render/text/values-hint.ts';
+import { isSchemaSection } from '../../../shared/render/view/schema-sections.ts';
 import type { SectionName } from '../../../shared/render/view/section.ts';
 import { countFrom, type Rows } from '../../../shared/render/view/shorten.ts';
 import type { PlanWithRequests } from '../../../shared/store/approvals/find-plan.ts';
@@ -66,9 +67,9 @@ export async function objectionsTo({ store }: View, run: Run, view: readonly Row
 /** The important sections that are neither objections nor shown elsewhere on the page. */
 export const warningsOf = (view: readonly Rows[]): string[] =>
   sentencesOfView(
-    view.filter(
-      ({ section: { name, importance } }) => importance === 'important' && !objecting.has(name) && !laidOut.has(name),
-    ),
+    view
+      .filter(({ section }) => section.importance === 'important' && !isSchemaSection(section))
+      .filter(({ section: { name } }) => !objecting.has(name) && !laidOut.has(name)),
   );
 
 /** What a rollback takes back and leaves, and where the commit has been. A page's heading names the release. */
@@ -78,21 +79,29 @@ export const contextOf = (report: ReadReport): string[] => [
 ];
 
 /** What may be lost without a change that says so. */
-export function unknownsOf({ document }: PlanWithRequests, migrations: ReadonlyMap<string, NewMigrations>): string[] {
+export function unknownsOf({ document, shown }: PlanWithRequests, migrations: ReadonlyMap<string, NewMigrations>): string[] {
   const running = document.lines.filter(({ effects }) => effects.some(({ action }) => action === 'run'));
   const named = (lines: readonly { readonly id: string }[]): string =>
     listedLines(
       lines.map(({ id }) => id),
       maxNamedLines,
     );
-  const files = [...migrations.values()].reduce((sum, { files, omitted }) => sum + files.length + omitted, 0);
-  const commands = running.filter((line) => !isToolLine(line) && !migrations.has(line.id));
+  const forecasts = new Map(shown?.lines.map(({ id, forecast }) => [id, forecast]));
+  /** Undefined if the line's migrations are not known. */
+  function untried(id: string): number | undefined {
+    const [forecast, added] = [forecasts.get(id), migrations.get(id)];
+    if (!forecast) return added && added.files.length + added.omitted;
+    return forecast.unrehearsed ? forecast.unrehearsed.total || undefined : 0;
+  }
+  const files = running.reduce((sum, { id }) => sum + (untried(id) ?? 0), 0);
+  const hasEvidence = running.some(({ id }) => forecasts.get(id)?.evidence.length);
+  const commands = running.filter((line) => !isToolLine(line) && untried(line.id) === undefined);
   const unplanned = running.filter(
     (line) => isToolLine(line) && line.effects.some(({ waitsFor }) => waitsFor.length > 0),
   );
   return [
     files > 0 &&
-      `It runs ${count(files, 'migration')}. Lockkeeper cannot tell whether ${files === 1 ? 'it deletes' : 'they delete'} data, and no rollback undoes a migration.`,
+      `It runs ${count(files, 'migration')}${hasEvidence ? ' without a rehearsal' : ''}. Lockkeeper cannot tell whether ${files === 1 ? 'it deletes' : 'they delete'} data, and no rollback undoes a migration.`,
     commands.length > 0 &&
       `It runs the ${commands.length === 1 ? 'command' : 'commands'} of ${named(commands)}. Lockkeeper cannot tell what that changes or deletes.`,
     unplanned.length > 0 &&

@@ -48,6 +48,7 @@ import { commitsOf } from './commits.ts';
 import { awaitedDigest, kindText, pairsOf, placeOf, placeOfRun, runBadge } from './display.ts';
 import { describedName, type Page } from './page.ts';
 import { previewBadge, starterOf, summarizeRun } from './run-list.ts';
+import { schemaView } from './schema.ts';
 import { withSubjects } from './subjects.ts';
 
 /** The state of a plan's latest approval request. */
@@ -101,6 +102,7 @@ export async function approvalView(given: Page, wanted: string): Promise<Approva
   const pending = asking && report?.approvalRequest;
   const changes = changesOf(plan);
   const rows = report ? plainRows(asking ? report : { ...report, status: 'complete' }) : [];
+  const schema = plan.shown && schemaView(page, plan.shown);
   const from = run && purposeIf(run, 'rollback')?.from.commit;
   return {
     ...(run ? placeOfRun(run) : placeOf({ ...document, plan: document.plan.name })),
@@ -131,6 +133,7 @@ export async function approvalView(given: Page, wanted: string): Promise<Approva
     ],
     context: report ? contextOf(asking ? report : { ...report, lines: [] }) : [],
     unknowns: unknownsOf(plan, await migrationsOf(page, plan)),
+    schema,
     effects: asking && report ? effectsOf(asking, report) : [],
     objections: asking && report ? await withSubjects(page, await objectionsTo(page, asking, rows)) : [],
     warnings: [
@@ -144,7 +147,7 @@ export async function approvalView(given: Page, wanted: string): Promise<Approva
     notes: notesOf(plan),
     changes,
     difference: differenceView(plan, pending?.difference),
-    destructive: changes.filter(({ badge }) => badge.tone === 'bad').length,
+    destructive: changes.filter(({ badge }) => badge.tone === 'bad').length + (schema?.losses.length ?? 0),
     unchanged: document.lines.flatMap(({ effects }) => effects).filter((effect) => !isWrite(effect)).length,
     hasToolDiff: document.lines.some((line) => isToolLine(line) && line.effects.some(isWrite)),
   };

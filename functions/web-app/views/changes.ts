@@ -11,6 +11,7 @@ import type { ShownChange } from '../../../shared/model/op/resource.ts';
 import { effectStyle, inPlanOrder, pathText } from '../../../shared/render/terminal/plan-text.ts';
 import { type ChangeType, changeTypes } from '../../../shared/render/text/planned-changes.ts';
 import { isToolLine, onlyHandsOver } from '../../../shared/render/text/values-hint.ts';
+import { fileUrl } from '../../../shared/render/view/schema-sections.ts';
 import { findPlan, type PlanWithRequests } from '../../../shared/store/approvals/find-plan.ts';
 import { readNewMigrations, readPlanDiff } from '../../../shared/store/runs/lines/plan-diffs.ts';
 import { readRunLines } from '../../../shared/store/runs/run-store.ts';
@@ -20,6 +21,7 @@ import { readEncrypted } from '../../queries/tool-text.ts';
 import { groupChanges, isMasked, placeholders, valuesOf } from '../model/change-groups.ts';
 import type { ChangeGroup, ChangesView, ChangeView, FieldView, MigrationsView } from '../model/views.ts';
 import { changeTone, fieldViews, typeOf } from './display.ts';
+import { linkTo, type Page } from './page.ts';
 import { withNamedValues } from './subjects.ts';
 
 type PlanLine = PlanWithRequests['document']['lines'][number];
@@ -122,7 +124,7 @@ export interface ChangesQuery {
 }
 
 /** @throws LockkeeperError as {@link findPlan} does. */
-export async function changesView(state: State, { digest, isDifference, refusal }: ChangesQuery): Promise<ChangesView> {
+export async function changesView(state: State & Pick<Page, 'project'>, { digest, isDifference, refusal }: ChangesQuery): Promise<ChangesView> {
   const whole = await findPlan(state.store, state.repository.id, digest);
   const difference = isDifference ? whole.shown?.approvalRequest?.difference : undefined;
   const plan = difference ? onlyDiffering(whole, difference) : whole;
@@ -149,7 +151,10 @@ export async function changesView(state: State, { digest, isDifference, refusal 
       const added = group.badge.text === 'run' ? migrations.get(group.line) : undefined;
       if (!added) return group;
       const texts = refusal === undefined ? await read(added.texts) : undefined;
-      return withMigrations(group, added, texts === undefined ? [] : JSON.parse(texts));
+      return withMigrations(group, added, texts === undefined ? [] : JSON.parse(texts), {
+        filesUrl: linkTo(state, 'files', plan.document.commit),
+        unrehearsed: plan.shown?.lines.find(({ id }) => id === group.line)?.forecast?.unrehearsed?.paths ?? [],
+      });
     },
   );
   const withheld = stacks.size + migrations.size > 0 ? (refusal ?? gaps[0]) : undefined;
@@ -222,11 +227,13 @@ function withMigrations(
   group: ChangeGroup,
   { files, omitted }: NewMigrations,
   texts: readonly (string | null)[],
+  { filesUrl, unrehearsed }: { readonly filesUrl: string | undefined; readonly unrehearsed: readonly string[] },
 ): ChangeGroup {
   const migrations: MigrationsView = {
     files: files.map(({ path, isEdited }, at) => ({
       path,
-      remark: `${isEdited ? 'edited after it ran' : 'new migration'}${texts[at] === null ? ', not UTF-8 or UTF-16 text' : ''}`,
+      url: filesUrl && fileUrl(filesUrl, path),
+      remark: `${isEdited ? 'edited after it ran' : 'new migration'}${unrehearsed.includes(path) ? ', not rehearsed' : ''}${texts[at] === null ? ', not UTF-8 or UTF-16 text' : ''}`,
       text: texts[at] ?? undefined,
     })),
     omitted,

@@ -52,8 +52,8 @@ export interface Site {
 }
 
 const paths = {
-  github: { commit: 'commit', compare: 'compare', pull: 'pull' },
-  gitlab: { commit: '-/commit', compare: '-/compare', pull: '-/merge_requests' },
+  github: { commit: 'commit', compare: 'compare', pull: 'pull', files: 'blob' },
+  gitlab: { commit: '-/commit', compare: '-/compare', pull: '-/merge_requests', files: '-/blob' },
 } as const;
 
 /** Only for gitlab.com and hosts that are named like GitHub, because other hosts use other paths. */

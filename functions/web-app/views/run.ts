@@ -30,6 +30,7 @@ import { selectionTexts } from '../../../shared/render/text/run/selection.ts';
 import { isUnmanaged, unmanagedText } from '../../../shared/render/text/run/unmanaged.ts';
 import { type ReadReport, readIn } from '../../../shared/render/text/shown-report.ts';
 import { plainRows } from '../../../shared/render/view/plain-view.ts';
+import { isSchemaSection } from '../../../shared/render/view/schema-sections.ts';
 import type { SectionName } from '../../../shared/render/view/section.ts';
 import type { Rows } from '../../../shared/render/view/shorten.ts';
 import { findTakeover, takeoverText } from '../../../shared/reporting/status/taken-over.ts';
@@ -62,6 +63,7 @@ import {
 import { namedRelease } from './environments.ts';
 import { type Page, policyFor } from './page.ts';
 import { summarizeRun } from './run-list.ts';
+import { schemaView } from './schema.ts';
 
 /** @throws LockkeeperError NOT_FOUND, USAGE, RECEIPT_CORRUPT */
 export async function runView(given: Page, wanted: string): Promise<RunView> {
@@ -92,6 +94,7 @@ export async function runView(given: Page, wanted: string): Promise<RunView> {
     ...(losses.length > 0 && { losses }),
     ...(report && waitsForManualStep(report) && !hasEnded(run) && { badge: manualBadge }),
     activity: isRunning(run) ? 'running' : hasEnded(run) ? 'ended' : 'paused',
+    schema: report && schemaView(given, report),
     isScan: hasPurpose(run, 'scan'),
     summary: report && outcomeOf(report).title,
     other: takeover
@@ -265,7 +268,7 @@ const laidOut: ReadonlySet<SectionName> = new Set([
 const notesOf = (report: ReadReport, view: readonly Rows[]): string[] => [
   ...contextOf(report),
   ...(report.promotion?.verifies === undefined ? selectionTexts(report.selection) : []),
-  ...sentencesOfView(view.filter(({ section }) => !laidOut.has(section.name))),
+  ...sentencesOfView(view.filter(({ section }) => !laidOut.has(section.name) && !isSchemaSection(section))),
 ];
 
 /** Labels for the stored event names that do not explain themselves. */

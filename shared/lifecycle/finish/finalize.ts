@@ -63,6 +63,7 @@ import { recordStageResult } from '../promotion/record-result.ts';
 import { endRun, pauseRun } from './end-run.ts';
 import { bridgeNeeds, clearEmptyLines, markOrphans, resolveScopeIntents, settleNeeds } from './finalize-ledger.ts';
 import { withLiveCommits } from './live-commits.ts';
+import { withSchemaHistory } from './schema-history.ts';
 import { endIncludedRequests, supersedeRollbacks } from './supersede.ts';
 
 /**
@@ -99,8 +100,9 @@ export async function finalizeRun(ports: Ports, run: Run): Promise<void> {
       ? { ledger: kept, drift: [] }
       : await markOrphans(ports, run, lease, await settleNeeds(ports, run, lease, ledger, lines), lines);
   const decided = { stops: await readStaleRecords(ports, run.id), ...approvalOf(run) };
+  const built = buildFinalReport(ports, run, lines, { ...orphans, ...decided }, unresolved);
   const report = {
-    ...buildFinalReport(ports, run, lines, { ...orphans, ...decided }, unresolved),
+    ...(await withSchemaHistory(ports, { run, lines, ledger: orphans.ledger }, built)),
     ...(await recordedRuling(ports, run)),
   };
   await recordReceiptAndEnd(

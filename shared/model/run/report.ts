@@ -16,6 +16,7 @@ import type { ShownValue } from '../op/value.ts';
 import type { RunPromotion } from '../promotion/promotion.ts';
 import type { SchemaRecord } from '../schema/difference.ts';
 import type { SchemaForecast } from '../schema/forecast.ts';
+import type { SchemaHistory } from '../schema/history.ts';
 import type { CommitSummaries } from './commit-summary.ts';
 import type { PreviewState } from './preview-state.ts';
 import type { RunKind } from './purpose/purpose.ts';
@@ -117,7 +118,10 @@ export interface LineReport {
   readonly earlier?: readonly string[];
   /** What the line's command did to its database. */
   readonly schema?: SchemaRecord;
-  /** Plans only: what its pending migrations did elsewhere. */
+  /** The run deleted that database again, so nothing in `schema` is in effect. */
+  readonly databaseDeleted?: true;
+  readonly earlierSchemas?: SchemaHistory;
+  /** What its pending migrations did elsewhere. A receipt has it as the approvers saw it. */
   readonly forecast?: SchemaForecast;
 }
 

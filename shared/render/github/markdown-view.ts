@@ -8,7 +8,7 @@ import { isLinkable } from '../../plan/preview-address.ts';
 import { blockingFreeze, needsNobody } from '../text/approval/approval-text.ts';
 import { onlyDifference } from '../text/approval/review-text.ts';
 import { effectText, type VerdictRow } from '../text/approval/ruling-text.ts';
-import { consolePage, pageLink, requestPage } from '../text/console-page.ts';
+import { consolePage, linked, pageLink, requestPage } from '../text/console-page.ts';
 import { code, message, preformatted, prose } from '../text/escape.ts';
 import { formatUtc, sentence } from '../text/labels.ts';
 import type { Block } from '../text/shorten.ts';
@@ -36,6 +36,7 @@ export const markdown: Markup = {
   name: (text) => code(text),
   message: (text) => message(text, maxMessageLength),
   prose: (text) => prose(text),
+  link: (name, url) => linked(code(name), { url, label: name }),
   time: formatUtc,
 };
 
@@ -45,7 +46,7 @@ export interface SectionBlock extends Block {
 
 /** The blocks of the highest rank are the first to lose items. The table of lines can be long, so it gives way to the other important ones. */
 const ranks: Readonly<Record<Importance, number>> = { important: 1, normal: 3, detail: 4 };
-const ownRanks: { readonly [Name in SectionName]?: number } = { request: 0, previews: 0, lines: 2, unmanaged: 6 };
+const ownRanks: { readonly [Name in SectionName]?: number } = { request: 0, previews: 0, losses: 0, lines: 2, unmanaged: 6 };
 
 /** One long section must leave room for the others. */
 const shareOf = ({ kind }: Section): number =>

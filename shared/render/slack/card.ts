@@ -12,7 +12,9 @@ import { isDestructive, listedChanges, type PlannedChange } from '../text/planne
 import { removalOf } from '../text/run/outcome.ts';
 import { readIn, type ShownReport } from '../text/shown-report.ts';
 import { briefView, maxChanges } from '../view/brief-view.ts';
-import type { Rows } from '../view/shorten.ts';
+import { plainText } from '../view/plain-view.ts';
+import { forecastSections } from '../view/schema-sections.ts';
+import { countFrom, type Rows } from '../view/shorten.ts';
 import { actions, type Button, button, context, limits, section, sections } from './block-kit.ts';
 import { holdButton } from './hold-notice.ts';
 import { withIncludeButton } from './include-button.ts';
@@ -22,8 +24,18 @@ import { type CardContext, fallback, nameOf, slack, sourceLine, viewRows } from 
 
 const maxNameLength = 120;
 
+/** Repeats the first losses of data. If resources are deleted too, their dialog has little room left. */
+function confirmationOf(report: ShownReport, planned: readonly PlannedChange[]): Button['confirm'] {
+  const losses = forecastSections(report, plainText).find(({ name }) => name === 'losses');
+  const [first] = losses?.kind === 'list' ? losses.items : [];
+  if (!losses || !first) return confirmationDialog(planned, ' This cannot be undone.');
+  const more = countFrom(losses, 1);
+  const text = `${losses.title}: ${plain(first.text, maxNameLength)}${more > 0 ? ` (and ${more} more)` : ''}. This cannot be undone.`;
+  return confirmationDialog(planned, ` ${text}`) ?? { title: 'Lose data?', text, yes: 'Approve', no: 'Cancel' };
+}
+
 /** The dialog shown before approving destructive changes. Lists as many resources as fit. */
-function confirmationDialog(planned: readonly PlannedChange[]): Button['confirm'] {
+function confirmationDialog(planned: readonly PlannedChange[], end: string): Button['confirm'] {
   const destructive = planned.filter(({ type }) => isDestructive(type));
   if (destructive.length === 0) return undefined;
   const replaced = countOf(destructive.filter(({ type }) => type === 'replace'));
@@ -33,7 +45,6 @@ function confirmationDialog(planned: readonly PlannedChange[]): Button['confirm'
       : replaced === countOf(destructive)
         ? 'Deletes and recreates without data:'
         : `Deletes (and recreates ${replaced} without data):`;
-  const end = ' This cannot be undone.';
   const named: string[] = [];
   let text = '';
   for (const { label, line, needsLine } of destructive) {
@@ -122,7 +133,7 @@ function buttons(
   more: readonly object[],
 ): ChatBlock {
   const value = JSON.stringify({ repository: asked.repository, run: asked.run, q: asked.q, digest: asked.digest });
-  const confirm = confirmationDialog(planned);
+  const confirm = confirmationOf(report, planned);
   return actions(
     `${asked.run}:${asked.q}`,
     button({ id: buttonIds.approve, label: 'Approve', value, style: 'primary', ...(confirm ? { confirm } : {}) }),

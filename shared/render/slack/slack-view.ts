@@ -7,6 +7,7 @@ import type { RunReport } from '../../model/run/report.ts';
 import { offersChannel, shortDigest } from '../text/approval/approval-text.ts';
 import { verdictText } from '../text/approval/ruling-text.ts';
 import { consolePage } from '../text/console-page.ts';
+import { plain } from '../text/escape.ts';
 import type { ReadReport, ShownReport } from '../text/shown-report.ts';
 import { listsChanges, maxChanges } from '../view/brief-view.ts';
 import { howToDecide } from '../view/decide.ts';
@@ -19,6 +20,7 @@ export const slack: Markup = {
   name: (text) => code(text, 100),
   message: (text) => message(text, 1000),
   prose: (text) => mrkdwn(text, 700),
+  link: (name, url) => link(url, plain(name, 200)),
   time: (at) => slackDate(Date.parse(at)),
 };
 
@@ -48,7 +50,7 @@ export function viewRows(
   const fitting = shortenView(clipped, {
     total: room,
     cost: (row) => row.length + 3,
-    most: (section) => (listsChanges(section) ? maxChanges : maxItems),
+    most: (section) => (listsChanges(section) || section.name === 'losses' ? maxChanges : maxItems),
   });
   const omitted: string[] = [];
   const shown = fitting.map(({ section, rows }, at): Rows => {

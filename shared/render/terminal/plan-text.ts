@@ -12,13 +12,17 @@ import type { PlanWithRequests } from '../../store/approvals/find-plan.ts';
 import { resourceLabelsOf, shortDigest } from '../text/approval/approval-text.ts';
 import { overwritesTitle, overwriteText } from '../text/approval/overwrite-text.ts';
 import { shownRulings } from '../text/approval/ruling-text.ts';
+import { fileChangeOf, isReadableField } from '../text/command-fields.ts';
 import { plain } from '../text/escape.ts';
 import { count, driftLabels, forcesText, formatUtc, type StatusStyle } from '../text/labels.ts';
 import { rollbackAdvice } from '../text/run/rollback-text.ts';
 import { selectionTexts } from '../text/run/selection.ts';
 import { isUnmanaged, unmanagedText } from '../text/run/unmanaged.ts';
+import type { ShownReport } from '../text/shown-report.ts';
 import { shownValueText } from '../text/shown-value.ts';
 import { isToolLine } from '../text/values-hint.ts';
+import { plainText } from '../view/plain-view.ts';
+import { forecastSections } from '../view/schema-sections.ts';
 import { type EffectRow, rowLabel, stackRows } from './effect-rows.ts';
 import type { Painter } from './paint.ts';
 import { verdictRows } from './terminal.ts';
@@ -41,11 +45,11 @@ const actionStyles: Readonly<Record<Action, Pick<StatusStyle, 'tone' | 'word'> &
 /**
  * Renders everything that an approval of the plan covers.
  * @param closedOutcome describes the result of a closed approval request.
- * @param diffFollows omits stack attributes because the caller prints the complete diff.
+ * @param diffFollows omits stack attributes because the caller prints the complete diff, and lists everything else.
  */
 export function planText(
   plan: PlanWithRequests,
-  { paint, reader = anyReader }: { readonly paint: Painter; readonly reader?: Reader },
+  { paint, reader = anyReader, now }: { readonly paint: Painter; readonly reader?: Reader; readonly now?: number },
   closedOutcome?: (run: string, q: number) => string | undefined,
   diffFollows = false,
 ): string {
@@ -65,6 +69,7 @@ export function planText(
       return `  Approval request ${q} of run ${run.slice(0, 12)}: ${is === 'open' ? `open until ${until}` : (closedOutcome?.(run, q) ?? 'closed')}`;
     }),
     ...lines.flatMap((line) => ['', ...lineTexts(line, plan, label, paint, diffFollows)]),
+    ...(plan.shown ? forecastRows({ ...plan.shown, now, listsAll: diffFollows }, paint) : []),
     ...overwriteRows(plan),
     ...(plan.shown ? shownRulings(plan.shown, diffFollows) : []).flatMap(({ title, rows: verdicts }) => [
       '',
@@ -78,6 +83,15 @@ export function planText(
   ];
   return `${rows.join('\n')}\n`;
 }
+
+const forecastRows = (report: ShownReport, paint: Painter): string[] =>
+  forecastSections(report, plainText).flatMap((section) => {
+    const { name, title } = section;
+    const texts = section.kind === 'list' ? section.items.map(({ text }) => text) : [];
+    if (texts.length === 0) return [];
+    if (title === undefined) return ['', ...texts];
+    return ['', name === 'losses' ? paint('bad', `${title}:`) : `${title}:`, ...texts.map((text) => `  - ${text}`)];
+  });
 
 function overwriteRows({ shown: { overwrites } = {} }: { readonly shown?: Partial<RunReport> }): string[] {
   if (!overwrites) return [];
@@ -113,7 +127,7 @@ function lineTexts(
   const rows = ofStack ? stackRows(all, diffFollows) : all;
   return [
     `${plain(id)}  ${plain(adapter)}.${plain(op)}${effects.length === 0 && !planned.leftOut ? '  no changes' : ''}`,
-    ...rows.flatMap((row) => effectTexts(row, paint, ofStack)),
+    ...rows.flatMap((row) => effectTexts(row, paint, ofStack, diffFollows)),
     ...(rows.length < all.length ? ['  Equal changes are summarized. Add --full to list every resource.'] : []),
     ...lineNotes(planned, label, notes),
   ];
@@ -152,7 +166,7 @@ export const effectStyle = ({ order, action }: Effect): (typeof actionStyles)[Ac
     ? { ...actionStyles.replace, symbol: '+/-', word: 'create, then delete' }
     : actionStyles[action];
 
-function effectTexts(row: EffectRow, paint: Painter, ofStack: boolean): string[] {
+function effectTexts(row: EffectRow, paint: Painter, ofStack: boolean, listsAll: boolean): string[] {
   const { effect, change } = row;
   const { symbol, tone, word } = effectStyle(effect);
   const waits =
@@ -167,8 +181,14 @@ function effectTexts(row: EffectRow, paint: Painter, ofStack: boolean): string[]
           (field) =>
             `      ${plain(field.path)}: ${shownValueText(field.before, field.after)} → ${shownValueText(field.after, field.before)}${forcesText(field)}`,
         )
-      : effect.paths.map((path) => `      ${plain(path.path)}: ${pathText(path, fieldOf(change, path.path))}`)),
+      : effect.paths.flatMap((path) => pathRows(path, fieldOf(change, path.path), effect.action === 'run' && !listsAll))),
   ];
+}
+
+function pathRows(path: PathEffect, field: ShownField | undefined, hidesDigests: boolean): string[] {
+  if (hidesDigests && !isReadableField(path)) return [];
+  const file = hidesDigests && field && fileChangeOf(field);
+  return [`      ${file ? `${file.what} ${plain(file.path)}` : `${plain(path.path)}: ${pathText(path, field)}`}`];
 }
 
 const fieldOf = (change: ShownChange | undefined, path: string): ShownField | undefined =>

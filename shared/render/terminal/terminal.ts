@@ -9,6 +9,7 @@ import { capitalize } from '../../text/quoted.ts';
 import { shortDigest } from '../text/approval/approval-text.ts';
 import { onlyDifference } from '../text/approval/review-text.ts';
 import { effectText, type VerdictRow } from '../text/approval/ruling-text.ts';
+import { fileChangeOf, readableFields } from '../text/command-fields.ts';
 import { plain } from '../text/escape.ts';
 import { equalChanges } from '../text/group-changes.ts';
 import {
@@ -119,12 +120,13 @@ function sectionRows(section: Section, report: ReadReport, options: TerminalOpti
   const isHeader = places[section.name] === places.release;
   const isCounted = section.name === 'unmanaged' && !options.listsUnmanaged;
   const title = section.title === undefined || isCounted ? [] : wrap(`${section.title}:`, '  ', width);
-  return rows.length === 0 ? [] : [...(isHeader ? [] : ['']), ...title, ...rows];
+  const heading = section.name === 'losses' ? title.map((row) => paint('bad', row)) : title;
+  return rows.length === 0 ? [] : [...(isHeader ? [] : ['']), ...heading, ...rows];
 }
 
 /** A section of a wide stack can have thousands of items, which its lines list anyway. */
 const maxItems = 25;
-const summarized: ReadonlySet<SectionName> = new Set(['overwrites', 'deletes', 'replaces']);
+const summarized: ReadonlySet<SectionName> = new Set(['overwrites', 'deletes', 'replaces', 'rewrites']);
 
 const bullet = (text: string, width: number): string[] => wrap(`- ${text}`, '    ', width, '  ');
 
@@ -241,7 +243,10 @@ function summaryChangeRows(line: LineReport): string[] {
 function rowsOf(change: ShownChange): string[] {
   const symbol = change.replaces ? replaceSymbol(change) : statusStyles[change.kind].symbol;
   const verb = change.adopts || change.as ? `${changeLabel(change)} ` : '';
-  const fields = change.fields.map((field) => {
+  const isRun = change.as === 'run';
+  const fields = (isRun ? readableFields(change.fields) : change.fields).map((field) => {
+    const file = isRun && fileChangeOf(field);
+    if (file) return `        ${file.what} ${plain(file.path)}`;
     const values = pairText(field.before, field.after);
     return `        ${plain(fieldName(field))}: ${values}${forcesText(field)}`;
   });

@@ -2,8 +2,9 @@
 
 import type { ShownField } from '../../model/op/resource.ts';
 
-export const readableFields = (fields: readonly ShownField[]): ShownField[] =>
-  fields.filter(({ path }) => path !== 'all files');
+export const isReadableField = ({ path }: Pick<ShownField, 'path'>): boolean => path !== 'all files';
+
+export const readableFields = (fields: readonly ShownField[]): ShownField[] => fields.filter(isReadableField);
 
 /** Undefined unless the field is a watched file. */
 export function fileChangeOf({ path, before, after }: ShownField): { what: string; path: string } | undefined {

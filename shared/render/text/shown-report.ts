@@ -25,6 +25,10 @@ export interface ShownReport extends RunReport {
   readonly isBrief?: true;
   /** The address of its check run, to which an open request links if there is no console. */
   readonly checkUrl?: string | undefined;
+  /** The address of the commit's files at the code host. Never stored. */
+  readonly filesUrl?: string | undefined;
+  /** Epoch ms. Set for a reader who sees the report as it is rendered. */
+  readonly now?: number | undefined;
   /** The dashboard has a checkbox that approves its request. */
   readonly isOnDashboard?: true;
   /** Set by a command, which knows its user's flags. */

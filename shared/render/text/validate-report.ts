@@ -9,6 +9,7 @@ import { stayReasons } from '../../model/run/purpose/rollback.ts';
 import type { RunReport, RunStatus } from '../../model/run/report.ts';
 import { reportCodec } from '../../model/run/report-codec.ts';
 import { driftLabels, statusStyles } from './labels.ts';
+import { alterations } from './schema-text.ts';
 
 /** Exhaustive by type, because a missing value would be reported as corruption. */
 const kinds: Readonly<Record<RunKind, true>> = {
@@ -67,6 +68,42 @@ const change = z.looseObject({
   fields: z.array(z.looseObject({ path: text, param: text.optional(), before: side, after: side })),
 });
 
+const schemaObject = z.looseObject({ kind: text, name: text, rows: z.number().optional() });
+
+const schemaChange = z.union([
+  schemaObject.extend({ is: z.enum(['added', 'dropped', 'emptied', 'rewritten']) }),
+  schemaObject.extend({ is: z.literal('renamed'), from: text }),
+  schemaObject.extend({ is: z.literal('retyped'), from: text, to: text }),
+  schemaObject.extend({ is: z.literal('altered'), how: oneOf(alterations) }),
+]);
+
+const difference = z.looseObject({
+  is: z.literal('read'),
+  changes: z.array(schemaChange),
+  omitted: z.looseObject({ changes: z.number(), losses: z.number() }).optional(),
+  durationMs: z.number(),
+});
+
+const schema = z.union([difference, z.looseObject({ is: z.literal('unread'), why: text })]);
+
+const migrationList = z.looseObject({ paths: texts, total: z.number() });
+
+const forecast = z.looseObject({
+  evidence: z.array(
+    z.looseObject({
+      source: z.union([
+        z.looseObject({ is: z.literal('rehearsal') }),
+        z.looseObject({ is: z.literal('upstream'), environment: text }),
+      ]),
+      at: timestamp,
+      migrations: migrationList,
+      difference,
+      warnings: texts.optional(),
+    }),
+  ),
+  unrehearsed: migrationList.extend({ why: text.optional() }).optional(),
+});
+
 const line = z.looseObject({
   id: text,
   adapter: text,
@@ -83,6 +120,9 @@ const line = z.looseObject({
   notes: z.record(text, text).optional(),
   earlier: texts.optional(),
   removed: z.number().optional(),
+  schema: schema.optional(),
+  earlierSchemas: z.looseObject({ runs: z.array(z.looseObject({ commit: text, schema })) }).optional(),
+  forecast: forecast.optional(),
 });
 
 const drifted = z.looseObject({

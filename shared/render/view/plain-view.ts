@@ -5,6 +5,7 @@ import { hintSentences, type Sentence, sentencesOf } from '../../advice/sentence
 import { verdictText } from '../text/approval/ruling-text.ts';
 import { plain } from '../text/escape.ts';
 import { formatUtc, sentence } from '../text/labels.ts';
+import { nameText } from '../text/schema-text.ts';
 import type { ReadReport } from '../text/shown-report.ts';
 import { howToDecide } from './decide.ts';
 import { viewOf } from './run-view.ts';
@@ -17,6 +18,7 @@ export const plainText: Markup = {
   name: (text) => plain(text),
   message: (text) => plain(text, maxMessageLength),
   prose: (text) => plain(text),
+  link: (name) => nameText(name),
   time: formatUtc,
 };
 

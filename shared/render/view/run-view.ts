@@ -5,6 +5,7 @@ import type { ReadReport } from '../text/shown-report.ts';
 import { fallbackStep } from './fallback-step.ts';
 import { requestSections } from './request-sections.ts';
 import { contextSections, detailSections, resultSections } from './result-sections.ts';
+import { forecastSections, isForecast, schemaSections } from './schema-sections.ts';
 import { listSection, type Markup, type Section, stepsOf } from './section.ts';
 
 const isImportant = ({ importance }: Section): boolean => importance === 'important';
@@ -14,8 +15,11 @@ export function viewOf(whole: ReadReport, markup: Markup): Section[] {
   const report = onlyDifference(whole);
   const sections = [
     ...contextSections(report, markup),
+    // The approvers of an earlier plan may not have seen the evidence for a line that is the same in this one.
+    ...(isForecast(report) ? forecastSections(whole, markup) : []),
     ...requestSections(report, markup),
     ...resultSections(report, markup),
+    ...(isForecast(report) ? [] : schemaSections(report, markup)),
     ...detailSections(report, markup),
   ];
   // The hints of a stored report of 0.3.0 or earlier spell their own steps.

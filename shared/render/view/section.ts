@@ -16,6 +16,8 @@ export interface Markup {
   readonly message: (text: string) => string;
   /** A user's words, in which nothing is markup. */
   readonly prose: (text: string) => string;
+  /** A name that leads to a URL, if the channel has links. */
+  readonly link: (name: string, url: string) => string;
   /** @param at ISO 8601. */
   readonly time: (at: string) => string;
 }
@@ -87,6 +89,12 @@ export type SectionName =
   | 'promotion'
   | 'previews'
   | 'preview-state'
+  | 'losses'
+  | 'rewrites'
+  | 'migrations'
+  | 'migration-warnings'
+  | 'unrehearsed'
+  | 'expected'
   | 'review'
   | 'overwrites'
   | 'shortage'

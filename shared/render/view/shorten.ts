@@ -17,19 +17,32 @@ export interface Room {
   readonly most: (section: Section) => number;
 }
 
+const isLosses = ({ name }: Section): boolean => name === 'losses';
+const isImportant = ({ importance }: Section): boolean => importance === 'important';
+
+/** Which sections get rows, in which order, and up to how many. */
+const turns: readonly { readonly takes: (section: Section) => boolean; readonly until?: number }[] = [
+  { takes: isLosses, until: 1 },
+  { takes: isImportant, until: 1 },
+  { takes: isLosses },
+  { takes: isImportant },
+  { takes: ({ importance }) => importance === 'normal' },
+];
+
 /**
- * Gives each important section a row before any gets a second, so that a long one hides no other. Normal sections share what is left.
+ * Gives each important section a row before any gets a second, so that a long one hides no other. Losses of data get the first
+ * row, and all their others before any section gets a second. Normal sections share what is left.
  * @returns the leading rows of each section that fit.
  */
 export function shortenView(all: readonly Rows[], { total, cost, most }: Room): Rows[] {
   const kept = all.map((): string[] => []);
   let left = total;
-  for (const importance of ['important', 'normal']) {
-    const deepest = Math.max(0, ...all.map(({ section }) => most(section)));
-    for (let depth = 0; depth < deepest; depth += 1)
+  const deepest = Math.max(0, ...all.map(({ section }) => most(section)));
+  for (const { takes, until = deepest } of turns) {
+    for (let depth = 0; depth < until; depth += 1)
       for (const [at, { section, rows }] of all.entries()) {
         const [row, own = []] = [rows[depth], kept[at]];
-        const isDue = section.importance === importance && own.length === depth && depth < most(section);
+        const isDue = takes(section) && own.length === depth && depth < most(section);
         if (!isDue || row === undefined || cost(row) > left) continue;
         left -= cost(row);
         own.push(row);
@@ -47,7 +60,7 @@ export const countFrom = (section: Section, first: number): number =>
 /** For example `3 warnings`. */
 export function leftOutText({ noun }: Section, n: number): string {
   const [, head = noun, rest = ''] = /^(.*?)( (?:of|on|not) .*)$/.exec(noun) ?? [];
-  return `${count(n, head, head.endsWith('x') ? `${head}es` : undefined)}${rest}`;
+  return `${count(n, head, /[sx]$/.test(head) ? `${head}es` : undefined)}${rest}`;
 }
 
 /** For plain text, in which a section's title opens its first row. */

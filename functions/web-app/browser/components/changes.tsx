@@ -4,7 +4,7 @@ import type { ChangeGroup, FieldView, MigrationsView } from '../../model/views.t
 import { Fields, FieldValue } from './diff.tsx';
 import { Folded } from './layout.tsx';
 import { Paged } from './lists.tsx';
-import { count, Status } from './text.tsx';
+import { count, HostLink, Status } from './text.tsx';
 
 /** @param namesLine the list has the changes of several lines. */
 export const Changes = ({ groups, namesLine }: { groups: readonly ChangeGroup[]; namesLine?: boolean }): VNode => (
@@ -161,10 +161,12 @@ function MemberTable(group: ChangeGroup): VNode {
 const Migrations = ({ files, omitted }: MigrationsView): VNode => (
   <>
     {omitted > 0 && <p class="muted">{count(omitted, 'older migration')} not shown. Read them in the repository.</p>}
-    {files.map(({ path, remark, text }) => (
+    {files.map(({ path, url, remark, text }) => (
       <div key={path} class="file">
         <div class="inline">
-          <code class="grow">{path}</code>
+          <code class="grow">
+            <HostLink url={url}>{path}</HostLink>
+          </code>
           <span class="muted">{remark}</span>
         </div>
         {text !== undefined && (

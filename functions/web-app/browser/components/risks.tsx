@@ -1,19 +1,40 @@
 /** What an approver must not miss. The page and its confirmation both show it. */
 import type { VNode } from 'preact';
-import type { ApprovalView, ChangeView } from '../../model/views.ts';
+import type { ApprovalView, ChangeView, SchemaView } from '../../model/views.ts';
 import { Paged } from './lists.tsx';
 import { count, Prose, Status } from './text.tsx';
 
 const maxListed = 4;
 
-type LossesProps = Pick<ApprovalView, 'changes' | 'unknowns'>;
+type LossesProps = Pick<ApprovalView, 'changes' | 'unknowns' | 'schema'>;
 
-export const mayLose = ({ changes, unknowns }: LossesProps): boolean =>
+const mayLoseResources = ({ changes, unknowns }: LossesProps): boolean =>
   unknowns.length > 0 || changes.some(({ badge }) => badge.tone === 'bad');
 
-export function Losses({ changes, unknowns }: LossesProps): VNode {
+export const mayLose = (plan: LossesProps): boolean => mayLoseResources(plan) || Boolean(plan.schema?.losses.length);
+
+export function Losses(plan: LossesProps): VNode {
+  if (!mayLose(plan)) return <p class="notice neutral compact">No resource is deleted or replaced.</p>;
+  return (
+    <>
+      {plan.schema && <DataLoss {...plan.schema} />}
+      {mayLoseResources(plan) && <ResourceLosses {...plan} />}
+    </>
+  );
+}
+
+export const DataLoss = ({ losses }: SchemaView): VNode | null =>
+  losses.length === 0 ? null : (
+    <div class="notice listing bad">
+      <strong>Data loss</strong>
+      <Paged items={losses} size={2 * maxListed}>
+        {(page) => <Sentences texts={page} />}
+      </Paged>
+    </div>
+  );
+
+function ResourceLosses({ changes, unknowns }: LossesProps): VNode {
   const lost = changes.filter(({ badge }) => badge.tone === 'bad');
-  if (!mayLose({ changes, unknowns })) return <p class="notice neutral compact">No resource is deleted or replaced.</p>;
   return (
     <div class={`notice listing ${lost.length > 0 ? 'bad' : 'warn'}`}>
       <strong>

@@ -10,6 +10,7 @@ import { Empty, Loaded } from '../components/feedback.tsx';
 import { Folded, PageHeader, Pairs, Panel } from '../components/layout.tsx';
 import { Filtered, Paged } from '../components/lists.tsx';
 import { Care, Losses, mayLose, Sentences } from '../components/risks.tsx';
+import { SchemaChanges } from '../components/schema.tsx';
 import {
   Age,
   count,
@@ -56,6 +57,7 @@ function Approval(plan: ApprovalView): VNode {
           {mayLose(plan) && <Losses {...plan} />}
           <Care objections={plan.objections} warnings={plan.warnings} />
           {!mayLose(plan) && <Losses {...plan} />}
+          {plan.schema && <SchemaChanges {...plan.schema} />}
           {!isRollback && origin}
           {previous?.wasApproved && <Previous {...previous} />}
           <ReviewedChanges {...plan} />

@@ -7,9 +7,10 @@ import { Empty, Loaded, Problem } from '../components/feedback.tsx';
 import { Folded, PageHeader, Panel } from '../components/layout.tsx';
 import { LineDetails } from '../components/line-details.tsx';
 import { Filtered, Paged } from '../components/lists.tsx';
-import { Sentences } from '../components/risks.tsx';
+import { DataLoss, Sentences } from '../components/risks.tsx';
 import { RunMap } from '../components/run-map.tsx';
 import { RunningLines } from '../components/running-lines.tsx';
+import { SchemaChanges } from '../components/schema.tsx';
 import {
   Age,
   capitalize,
@@ -72,6 +73,7 @@ function Run(view: RunView): VNode {
   return (
     <>
       <Heading {...view} />
+      {view.schema && <DataLoss {...view.schema} />}
       {view.losses && (
         <div class="notice listing warn">
           <Sentences texts={view.losses} />
@@ -110,6 +112,7 @@ function Run(view: RunView): VNode {
               />
             </Panel>
           )}
+          {view.schema && <SchemaChanges {...view.schema} />}
         </div>
         <div class="stack snug">
           {running.length > 0 && <RunningLines lines={running} />}

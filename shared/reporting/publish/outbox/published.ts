@@ -94,17 +94,20 @@ export async function unlessSlackIsOff(
 export const withChainState = async (ports: StatusPorts, run: Run, report: RunReport): Promise<ShownReport> =>
   withCurrentProblem(await withPromotionStatus(ports, run, report));
 
-/** Adds what messages need besides the report: the installation's name and other plans for commands, and its console for links. */
+/** Adds what messages need besides the report: the installation's name and other plans for commands, and its console and the commit's files for links. */
 export function withInstallationName(
-  { mode, installation, consoleUrl }: Pick<Ports, 'mode' | 'installation' | 'consoleUrl'>,
+  ports: Pick<Ports, 'mode' | 'installation' | 'consoleUrl'> & Partial<Pick<Ports, 'codeHost'>>,
   run: Run,
   report: RunReport,
 ): ShownReport {
+  const { mode, installation, consoleUrl, codeHost } = ports;
+  const site = codeHost?.channels?.repositoryUrl(run.repository);
+  const filesUrl = site && `${site}/blob/${run.commit}`;
   const hasCheckbox = run.scan.onDashboard && hasPurpose(run, 'release', 'apply');
   const { amongPlans } = run.settings;
   return {
     ...report,
-    ...definedFields({ mode, installation, consoleUrl, amongPlans }),
+    ...definedFields({ mode, installation, consoleUrl, filesUrl, amongPlans }),
     ...(hasCheckbox && { isOnDashboard: true }),
   };
 }
