@@ -41,7 +41,9 @@ export async function showPlan({ store, repository, digest = '', full, flags }: 
         askedAt,
         expiresAt: isoTime(expiresAt),
       })),
-      changes: shown ? shown.lines.map(({ id, changes, forecast }) => ({ line: id, changes, ...(forecast && { forecast }) })) : null,
+      changes: shown
+        ? shown.lines.map(({ id, changes, forecast }) => ({ line: id, changes, ...(forecast && { forecast }) }))
+        : null,
       ...(shown?.overwrites && { overwrites: shown.overwrites }),
       ...(diffs ? { diffs } : {}),
     },

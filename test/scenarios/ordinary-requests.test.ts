@@ -40,7 +40,13 @@ it.each([
     ['(#2, kim,', 'delete aws_s3_bucket.exports', 'delete and create aws_dynamodb_table.orders'],
     ['update 24 resources', 'aws_lambda_function.worker: memory_size, timeout', 'create 12 resources'],
   ],
-  ['migration', 420, 330, ['(#2, kim,'], ['run command npm run migrate', 'setup: npm ci', 'new file sql/002_drop']],
+  [
+    'migration',
+    460,
+    370,
+    ['(#2, kim,', 'Not rehearsed: sql/002_drop'],
+    ['run command npm run migrate', 'setup: npm ci', 'new file sql/002_drop'],
+  ],
   [
     'hold',
     770,

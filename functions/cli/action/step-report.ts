@@ -45,7 +45,11 @@ const skipNotices = {
   dependabot: 'Dependabot’s pull requests are only validated, unless the state’s secrets are Dependabot secrets too.',
 } as const;
 
-export function buildStepReport(outcome: StepOutcome, redactor: Redactor, environment: Context['environment'] = {}): StepReport {
+export function buildStepReport(
+  outcome: StepOutcome,
+  redactor: Redactor,
+  environment: Context['environment'] = {},
+): StepReport {
   const { step, result, skipped, comment } = outcome;
   const { command = 'validate' } = step?.inputs ?? {};
   const reader = step ? readerOf(step.invocation, result.report) : anyReader;

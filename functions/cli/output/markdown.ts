@@ -38,7 +38,12 @@ export function resultMarkdown(result: CommandResult, input: Invocation, job: Jo
   return parts.map(render).join('\n');
 }
 
-function runMarkdown(result: CommandResult, input: Invocation, { redactor, environment }: Job, longest: number): string {
+function runMarkdown(
+  result: CommandResult,
+  input: Invocation,
+  { redactor, environment }: Job,
+  longest: number,
+): string {
   const { installation } = input;
   const report = redactor.maskJson(result.report as NonNullable<typeof result.report>);
   const reader = readerOf(input, report);

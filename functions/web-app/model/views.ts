@@ -240,7 +240,12 @@ export interface SchemaView {
 
 export interface MigrationsView {
   /** `text` is absent if the user may not read it, or if `remark` says why. */
-  readonly files: readonly { readonly path: string; readonly url: string | undefined; readonly remark: string; readonly text?: string | undefined }[];
+  readonly files: readonly {
+    readonly path: string;
+    readonly url: string | undefined;
+    readonly remark: string;
+    readonly text?: string | undefined;
+  }[];
   readonly omitted: number;
 }
 

@@ -79,7 +79,10 @@ export const contextOf = (report: ReadReport): string[] => [
 ];
 
 /** What may be lost without a change that says so. */
-export function unknownsOf({ document, shown }: PlanWithRequests, migrations: ReadonlyMap<string, NewMigrations>): string[] {
+export function unknownsOf(
+  { document, shown }: PlanWithRequests,
+  migrations: ReadonlyMap<string, NewMigrations>,
+): string[] {
   const running = document.lines.filter(({ effects }) => effects.some(({ action }) => action === 'run'));
   const named = (lines: readonly { readonly id: string }[]): string =>
     listedLines(

@@ -124,7 +124,10 @@ export interface ChangesQuery {
 }
 
 /** @throws LockkeeperError as {@link findPlan} does. */
-export async function changesView(state: State & Pick<Page, 'project'>, { digest, isDifference, refusal }: ChangesQuery): Promise<ChangesView> {
+export async function changesView(
+  state: State & Pick<Page, 'project'>,
+  { digest, isDifference, refusal }: ChangesQuery,
+): Promise<ChangesView> {
   const whole = await findPlan(state.store, state.repository.id, digest);
   const difference = isDifference ? whole.shown?.approvalRequest?.difference : undefined;
   const plan = difference ? onlyDiffering(whole, difference) : whole;

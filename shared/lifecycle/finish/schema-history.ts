@@ -78,7 +78,11 @@ async function withHistory(ports: Ports, round: Round, { spec }: RunLine, line: 
     receipt && before && isSameDatabase
       ? extended(before.earlierSchemas, receipt.commit, before.schema === schema ? undefined : before.schema)
       : undefined;
-  return { ...line, ...definedFields({ schema, forecast, earlierSchemas }), ...(isDeleted && { databaseDeleted: true }) };
+  return {
+    ...line,
+    ...definedFields({ schema, forecast, earlierSchemas }),
+    ...(isDeleted && { databaseDeleted: true }),
+  };
 }
 
 const lastAttempt = (ledger: readonly LedgerLine[] | undefined, id: string): DatabaseMarks | undefined =>

@@ -19,6 +19,10 @@ export interface SchemaEvidence {
   readonly at: string;
   /** The pending migrations that it ran. */
   readonly migrations: MigrationList;
+  /** How many migrations it also ran that are not pending here. Some of its changes may be theirs. */
+  readonly others?: number;
+  /** It failed after it had made these changes. */
+  readonly failed?: true;
   readonly difference: SchemaDifference;
   /** The messages of that line's warnings. */
   readonly warnings?: readonly string[];

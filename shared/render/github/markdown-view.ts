@@ -26,7 +26,7 @@ import {
   type SectionName,
   type SectionOf,
 } from '../view/section.ts';
-import { countFrom, leftOutText } from '../view/shorten.ts';
+import { leftOutText } from '../view/shorten.ts';
 import { linesTable } from './lines-table.ts';
 
 /** Advice can hold three commands with their flags. */
@@ -46,7 +46,13 @@ export interface SectionBlock extends Block {
 
 /** The blocks of the highest rank are the first to lose items. The table of lines can be long, so it gives way to the other important ones. */
 const ranks: Readonly<Record<Importance, number>> = { important: 1, normal: 3, detail: 4 };
-const ownRanks: { readonly [Name in SectionName]?: number } = { request: 0, previews: 0, losses: 0, lines: 2, unmanaged: 6 };
+const ownRanks: { readonly [Name in SectionName]?: number } = {
+  request: 0,
+  previews: 0,
+  losses: 0,
+  lines: 2,
+  unmanaged: 6,
+};
 
 /** One long section must leave room for the others. */
 const shareOf = ({ kind }: Section): number =>
@@ -92,7 +98,8 @@ export function markdownBlocks(
     });
     return {
       tail: '',
-      left: (n) => leftOutText(section, countFrom(section, Math.max(0, section.items.length - n))),
+      left: (_n, weight) => leftOutText(section, weight),
+      weights: section.kind === 'list' ? section.items.map(({ count = 1 }) => count) : [],
       ...frame,
       name: section.name,
       rank: ownRanks[section.name] ?? ranks[section.importance],

@@ -24,14 +24,21 @@ import { type CardContext, fallback, nameOf, slack, sourceLine, viewRows } from 
 
 const maxNameLength = 120;
 
-/** Repeats the first losses of data. If resources are deleted too, their dialog has little room left. */
+/** Repeats the first loss of data, unless deleted resources take the dialog's room. */
 function confirmationOf(report: ShownReport, planned: readonly PlannedChange[]): Button['confirm'] {
   const losses = forecastSections(report, plainText).find(({ name }) => name === 'losses');
   const [first] = losses?.kind === 'list' ? losses.items : [];
   if (!losses || !first) return confirmationDialog(planned, ' This cannot be undone.');
   const more = countFrom(losses, 1);
   const text = `${losses.title}: ${plain(first.text, maxNameLength)}${more > 0 ? ` (and ${more} more)` : ''}. This cannot be undone.`;
-  return confirmationDialog(planned, ` ${text}`) ?? { title: 'Lose data?', text, yes: 'Approve', no: 'Cancel' };
+  return (
+    confirmationDialog(planned, ' Migrations lose data too. This cannot be undone.') ?? {
+      title: 'Lose data?',
+      text,
+      yes: 'Approve',
+      no: 'Cancel',
+    }
+  );
 }
 
 /** The dialog shown before approving destructive changes. Lists as many resources as fit. */

@@ -181,7 +181,9 @@ function effectTexts(row: EffectRow, paint: Painter, ofStack: boolean, listsAll:
           (field) =>
             `      ${plain(field.path)}: ${shownValueText(field.before, field.after)} → ${shownValueText(field.after, field.before)}${forcesText(field)}`,
         )
-      : effect.paths.flatMap((path) => pathRows(path, fieldOf(change, path.path), effect.action === 'run' && !listsAll))),
+      : effect.paths.flatMap((path) =>
+          pathRows(path, fieldOf(change, path.path), effect.action === 'run' && !listsAll),
+        )),
   ];
 }
 

@@ -28,7 +28,6 @@ const pastForms = {
 
 type Phrase = readonly [verb: keyof typeof pastForms, rest: string];
 
-
 export const alterations: Readonly<Record<Alteration, (object: string) => Phrase>> = {
   'not-null': (object) => ['requires', `a value in ${object} (NOT NULL)`],
   nullable: (object) => ['allows', `NULL in ${object}`],

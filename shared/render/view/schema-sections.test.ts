@@ -86,7 +86,9 @@ describe.each(channels)('migrations in the channel %s', (_channel, render) => {
     const evidence = evidenceOf(read({ ...legacy, rows: 12 }), { source, warnings: ['A file was skipped'], others: 2 });
     const text = render(requestOf({ evidence: [evidence] }));
 
-    expect(text).toContain('drops `users.legacy`, about 12 rows in `staging`. It may come from a migration that is not');
+    expect(text).toContain(
+      'drops `users.legacy`, about 12 rows in `staging`. It may come from a migration that is not',
+    );
     expect(text).toContain('Warning in `staging`: A file was skipped.');
   });
 
@@ -137,13 +139,13 @@ describe('a long list of losses', () => {
     const { rows } = runNotice(request, undefined);
 
     expect(body.length).toBeLessThan(MAX_COMMENT_LENGTH);
-    expect(body).toContain(`Omitted for length: ${2013 - body.split('- drops').length + 2} data losses`);
+    expect(body).toContain(`Omitted for length: ${2000 - (body.split('- drops').length - 1)} data losses`);
     expect(blocks.length).toBeLessThan(limits.blocks);
     expect(textOf(blocks)).toContain('…and 2004 more');
     expect(rows.length).toBeLessThanOrEqual(noticeLimits.rows);
     expect(rows.at(-1)).toContain('2009 data losses');
     expect(terminal(request)).toContain('14 more losses of a table’s or a column’s data, not listed by name');
-    expect(terminal(request)).toContain('2 more changes, not listed');
+    expect(terminal(request)).toContain('Other changes: 2 changes, not listed');
   });
 
   it('is repeated in the dialog of Slack’s button, also beside deleted resources', () => {
@@ -152,7 +154,11 @@ describe('a long list of losses', () => {
       const { blocks } = card({ ...request, lines });
       const [, text = ''] = /"confirm":\{"title":.*?\},"text":\{.*?"text":"(.*?)"/.exec(JSON.stringify(blocks)) ?? [];
 
-      expect(text).toMatch(/Data loss: drops `long_.* \(and 2013 more\)\. This cannot be undone\.$/);
+      expect(text).toMatch(
+        lines.includes(deleting)
+          ? /^Deletes x.* Migrations lose data too/
+          : /^Data loss: drops `long_.* \(and 2013 more\)/,
+      );
       expect(text.length).toBeLessThanOrEqual(limits.confirmText);
     }
   });
@@ -224,7 +230,10 @@ describe('a receipt', () => {
   it.each<[Partial<LineReport>, string]>([
     [{ schema: read() }, 'Line `migrate` took 1.7 s. No schema change.'],
     [{ status: 'failed', schema: read(bio) }, 'Line `migrate` failed after 1.7 s. Changes: added `users.bio`.'],
-    [{ schema: { is: 'unread', why: 'the server refused' } }, 'schema changes are unknown, because the server refused.'],
+    [
+      { schema: { is: 'unread', why: 'the server refused' } },
+      'schema changes are unknown, because the server refused.',
+    ],
   ])('words %j', (line, text) => {
     expect(terminal(receiptOf(line))).toContain(text);
   });

@@ -59,7 +59,12 @@ const rewriteHeading = { name: 'rewrites', noun: 'rewritten table', glyph: '🔒
 const migrationsHeading = { name: 'migrations', noun: 'note on migrations', title: 'Migrations' } as const;
 
 /** A run's own item: `lead`, which is escaped, and the changes that have no section. A report that lists all has an item for each. */
-function sourceItems(lead: string, { difference, wording }: Source, report: ShownReport, { message }: Markup): string[] {
+function sourceItems(
+  lead: string,
+  { difference, wording }: Source,
+  report: ShownReport,
+  { message }: Markup,
+): string[] {
   const { changes, omitted = { changes: 0, losses: 0 } } = difference;
   if (changes.length + omitted.changes === 0) return [`${lead} No schema change.`];
   const others = changes.filter((change) => !isLoss(change) && change.is !== 'rewritten');
@@ -67,7 +72,10 @@ function sourceItems(lead: string, { difference, wording }: Source, report: Show
     message(schemaChangeText(change, wording)),
   );
   const more = others.length - named.length + omitted.changes - omitted.losses;
-  const clauses = [...named, ...(more > 0 ? [`${count(more, 'more change')}, not listed`] : [])];
+  const clauses = [
+    ...named,
+    ...(more > 0 ? [`${count(more, named.length > 0 ? 'more change' : 'change')}, not listed`] : []),
+  ];
   if (clauses.length === 0) return [lead];
   const title = others.length < changes.length ? 'Other changes' : 'Changes';
   return named.length > maxOthers ? [`${lead} ${title}:`, ...clauses] : [`${lead} ${title}: ${clauses.join('; ')}.`];
@@ -78,7 +86,10 @@ export function forecastSections(report: ShownReport, markup: Markup): Section[]
   const { message } = markup;
   const lines = report.lines.filter(({ forecast }) => forecast);
   const tried = lines.flatMap((line) =>
-    (line.forecast?.evidence ?? []).map((evidence) => ({ evidence, ...forecastSource(evidence, lineLabels(line, lines)) })),
+    (line.forecast?.evidence ?? []).map((evidence) => ({
+      evidence,
+      ...forecastSource(evidence, lineLabels(line, lines)),
+    })),
   );
   const gaps = lines.flatMap((line) =>
     line.forecast?.unrehearsed ? [{ ...line.forecast.unrehearsed, labels: lineLabels(line, lines) }] : [],
@@ -115,7 +126,12 @@ const forecastSource = ({ source, difference, others }: SchemaEvidence, labels: 
 const placeText = (source: SchemaEvidence['source'], { environment }: ShownReport): string =>
   source.is === 'rehearsal' ? `on a copy of ${nameText(environment)}` : `in ${nameText(source.environment)}`;
 
-function evidenceText(evidence: SchemaEvidence, labels: readonly string[], report: ShownReport, markup: Markup): string {
+function evidenceText(
+  evidence: SchemaEvidence,
+  labels: readonly string[],
+  report: ShownReport,
+  markup: Markup,
+): string {
   const { source, at, migrations, difference, others = 0, failed } = evidence;
   const { message, time } = markup;
   const verb = failed ? 'Failed' : source.is === 'rehearsal' ? 'Rehearsed' : 'Ran';
