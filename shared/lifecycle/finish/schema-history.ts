@@ -1,5 +1,6 @@
 /** Adds to a receipt what its round's results do not say about its migrations. */
 
+import { together } from '../../async/together.ts';
 import { areDisjoint } from '../../engine/commands/databases/new-database.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import { commandEntryIn, commandSettingsOf } from '../../model/kinds/command.ts';
@@ -7,6 +8,7 @@ import type { LedgerLine } from '../../model/ledger/entry.ts';
 import type { DatabaseMarks } from '../../model/ledger/migration-record.ts';
 import { type ResourceMark, resourceMarks } from '../../model/ledger/resource-marks.ts';
 import { declaredOutputs } from '../../model/op/op.ts';
+import { schemasOf } from '../../model/run/lines/line-schemas.ts';
 import type { RunLine } from '../../model/run/lines/run-line.ts';
 import type { LineReport, RunReport } from '../../model/run/report.ts';
 import { reportOfJson } from '../../model/run/report-codec.ts';
@@ -34,71 +36,81 @@ interface Round {
 }
 
 /**
- * Gives each line with `migrations` the forecast that its approvers saw, what earlier rounds and pushes did to its
- * database, and whether that database is gone. A repeated step gets the same result.
+ * Gives each line with `migrations` the forecast that its approvers saw, what earlier pushes did to its database, and
+ * whether that database is gone. A repeated step gets the same result.
  */
 export async function withSchemaHistory(ports: Ports, round: Round, report: RunReport): Promise<RunReport> {
   const migrating = round.lines.filter(({ spec }) => commandSettingsOf(spec)?.history);
   if (report.kind !== 'apply' || migrating.length === 0) return report;
-  const shown = await readApprovedReport(ports, round.run);
+  const approved = (await readApprovedReports(ports, round.run, report)).flatMap(({ lines }) => lines);
   const lines: LineReport[] = [];
   for (const line of report.lines) {
     const own = migrating.find(({ spec }) => spec.id === line.id);
-    const forecast = shown?.lines.find(({ id }) => id === line.id)?.forecast;
-    lines.push(own ? await withHistory(ports, round, own, { ...line, ...definedFields({ forecast }) }) : line);
+    const forecast = approved.findLast((shown) => shown.id === line.id && shown.forecast)?.forecast;
+    lines.push(own ? { ...line, ...definedFields({ forecast }), ...(await historyOf(ports, round, own)) } : line);
   }
   return { ...report, lines };
 }
 
-/** If every approval was carried over, its approvers saw the request that it was given on. */
-async function readApprovedReport({ table, objects }: Ports, { id, approval }: Run): Promise<RunReport | undefined> {
-  if (!approval.consumed) return undefined;
-  const { digest, decisions } = approval.consumed;
-  const given = (decisions.every(({ from }) => from) && decisions[0]?.from) || { run: id, digest };
-  const key = (await listRequestsForPlan(table, given.digest)).findLast(({ run }) => run === given.run)?.report;
-  const stored = key === undefined ? undefined : await objects.get(key);
-  return stored && reportOfJson(stored.body);
+/** The requests on which the run's lines ran, oldest first. If every approval was carried over, it is the one that they were given on. */
+async function readApprovedReports(
+  { table, objects }: Ports,
+  { id, approval: { consumed } }: Run,
+  { stops = [] }: RunReport,
+): Promise<RunReport[]> {
+  const earlier = stops.flatMap(({ approved: digest, decisions }) => (decisions ? [{ digest, decisions }] : []));
+  const reports = await together(
+    [...earlier, ...(consumed ? [consumed] : [])].map(async ({ digest, decisions }) => {
+      const given = (decisions.every(({ from }) => from) && decisions[0]?.from) || { run: id, digest };
+      const key = (await listRequestsForPlan(table, given.digest)).findLast(({ run }) => run === given.run)?.report;
+      const stored = key === undefined ? undefined : await objects.get(key);
+      return stored ? [reportOfJson(stored.body)] : [];
+    }),
+  );
+  return reports.flat();
 }
 
-async function withHistory(ports: Ports, round: Round, { spec }: RunLine, line: LineReport): Promise<LineReport> {
+async function historyOf(
+  ports: Ports,
+  round: Round,
+  line: RunLine,
+): Promise<Pick<LineReport, 'earlierSchemas' | 'databaseDeleted'>> {
+  const schemas = schemasOf(line);
+  const { used = [] } = commandSettingsOf(line.spec)?.databases ?? {};
+  const attempt = lastAttempt(round.ledger, line.spec.id);
+  if (schemas.length > 0 && used.length > 0 && !hasDatabase(marksOf(ports, round, used), attempt))
+    return { databaseDeleted: true };
+  const earlierSchemas = schemas
+    .slice(0, -1)
+    .reduce((history, schema) => extended(history, round.run.commit, schema), await readPushes(ports, round, line));
+  return definedFields({ earlierSchemas });
+}
+
+/** What earlier runs did to the database that a preview has now. Each release of the main scope has a message of its own. */
+async function readPushes(ports: Ports, round: Round, { spec }: RunLine): Promise<SchemaHistory | undefined> {
+  const receipt = round.run.scope === mainScope ? undefined : await findPreviousReceipt(ports, round.run, spec.id);
+  const before = receipt?.lines.find(({ id }) => id === spec.id);
+  if (!receipt || !before) return undefined;
   const { used = [], upstream = [] } = commandSettingsOf(spec)?.databases ?? {};
-  const attempt = lastAttempt(round.ledger, line.id);
-  const receipt = await findPreviousReceipt(ports, round.run, line.id);
-  const [before, ranOn] = [receipt?.lines.find(({ id }) => id === line.id), lastAttempt(receipt?.ledger, line.id)];
-  const ofRun = receipt?.run === round.run.id ? before : undefined;
-  // A line that ran in an earlier round is unchanged in this one.
-  const schema = line.schema ?? ofRun?.schema;
-  const forecast = line.forecast ?? ofRun?.forecast;
-  const isDeleted = schema && used.length > 0 && !hasDatabase(marksOf(ports, round, used), attempt);
   const sources = used.length > 0 ? used : upstream;
+  const [ranOn, latest] = [lastAttempt(receipt.ledger, spec.id), lastAttempt(round.ledger, spec.id)];
   const isSameDatabase =
     (sources.length === 0 || hasDatabase(marksOf(ports, round, sources), ranOn)) &&
-    !areDisjoint(attempt?.addresses ?? [], ranOn?.addresses ?? []);
-  const earlierSchemas =
-    receipt && before && isSameDatabase
-      ? extended(before.earlierSchemas, receipt.commit, before.schema === schema ? undefined : before.schema)
-      : undefined;
-  return {
-    ...line,
-    ...definedFields({ schema, forecast, earlierSchemas }),
-    ...(isDeleted && { databaseDeleted: true }),
-  };
+    !areDisjoint(latest?.addresses ?? [], ranOn?.addresses ?? []);
+  return isSameDatabase ? extended(before.earlierSchemas, receipt.commit, before.schema) : undefined;
 }
 
-const lastAttempt = (ledger: readonly LedgerLine[] | undefined, id: string): DatabaseMarks | undefined =>
-  commandEntryIn(ledger?.find(({ line }) => line === id))?.record.last;
+const lastAttempt = (ledger: readonly LedgerLine[], id: string): DatabaseMarks | undefined =>
+  commandEntryIn(ledger.find(({ line }) => line === id))?.record.last;
 
-/** The main scope's releases each have a message of their own, so only the run's earlier rounds count there. */
+/** The newest receipt of another run that lists the line. */
 async function findPreviousReceipt({ objects }: Ports, run: Run, line: string): Promise<Receipt | undefined> {
-  const isMain = run.scope === mainScope;
-  if (isMain && run.round === 1) return undefined;
   let searched = 0;
   for await (const receipt of receiptsOf(objects, scopePath(runAddress(run)))) {
+    if (receipt.run === run.id) continue;
     searched += 1;
-    if (receipt.run === run.id && receipt.round === run.round) continue;
     if (searched > maxReceiptsSearched || !lastAttempt(receipt.ledger, line)) return undefined;
-    const isListed = receipt.kind === 'apply' && receipt.lines.some(({ id }) => id === line);
-    if (isListed && (!isMain || receipt.run === run.id)) return receipt;
+    if (receipt.kind === 'apply' && receipt.lines.some(({ id }) => id === line)) return receipt;
   }
   return undefined;
 }

@@ -9,6 +9,7 @@ import type { LedgerLine } from '../../model/ledger/entry.ts';
 import { isRollingBack } from '../../model/phase/phase.ts';
 import { cancelledAdvice, supersededAdvice } from '../../model/run/advice/ended-hint.ts';
 import type { LineResult } from '../../model/run/lines/line-result.ts';
+import { schemasOf } from '../../model/run/lines/line-schemas.ts';
 import { isAppliedWhole, type LineSpec } from '../../model/run/lines/line-spec.ts';
 import { overwritesOf } from '../../model/run/lines/overwrites.ts';
 import type { RunLine } from '../../model/run/lines/run-line.ts';
@@ -64,7 +65,7 @@ function lineReport(line: RunLine, redeploys: readonly RunLine[], { inputs: all,
   // A line goes back before its dependency, which can then block it in a later plan.
   const mayBeDone = status === 'unchanged' || (spec.rollback && isHeldByDependency(mergedResult(line)));
   const [inputs, before] = [all?.get(spec.id), mayBeDone ? earlier?.get(spec.id) : undefined];
-  const { schema, forecast } = commandJobOf(mergedResult(line)) ?? {};
+  const [schema, forecast] = [schemasOf(line).at(-1), commandJobOf(mergedResult(line))?.forecast];
   const base = { id: spec.id, adapter: spec.adapter, op: spec.op, status, changes, outputs };
   return {
     ...base,

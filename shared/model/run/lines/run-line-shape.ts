@@ -131,6 +131,7 @@ const line: Shape = record(
     result,
     applied: result,
     jobOutputs: listOf(encrypted),
+    schemas: maps,
     progress: record({}, { resources: record({ addresses: texts }), output: encrypted }),
     sealed: text,
     pollingSince: number,

@@ -5,6 +5,7 @@ import type { LineProgress, ResourceProgress } from '../../iac/job-progress.ts';
 import type { RetryHistory, ToolRecord } from '../../iac/tool-record.ts';
 import type { EncryptedObjectRef } from '../../iac/tool-work.ts';
 import type { LinePhase } from '../../phase/phase.ts';
+import type { SchemaRecord } from '../../schema/difference.ts';
 import type { Stay } from '../purpose/rollback.ts';
 import type { JobRecord } from './job-record.ts';
 import type { LineResult } from './line-result.ts';
@@ -26,6 +27,8 @@ export interface RunLine {
   readonly applied?: LineResult;
   /** Logs of the line's earlier jobs in this run, and of a stack's destroy or restore. `jobOutputsOf` adds the result's log. */
   readonly jobOutputs?: readonly EncryptedObjectRef[];
+  /** What its command did to its database in earlier phases. `schemasOf` adds the result's. */
+  readonly schemas?: readonly SchemaRecord[];
   /** What the line's running job has reported. */
   readonly progress?: LineProgress;
   /** Sensitive outputs, encrypted with the run's key, which is deleted when the round ends. */

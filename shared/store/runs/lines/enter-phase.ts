@@ -3,6 +3,7 @@ import { RetryLater } from '../../../errors/error.ts';
 import type { LinePhase } from '../../../model/phase/phase.ts';
 import { outputsSoFar } from '../../../model/run/lines/job-outputs.ts';
 import type { LineResult } from '../../../model/run/lines/line-result.ts';
+import { schemasOf } from '../../../model/run/lines/line-schemas.ts';
 import type { LineSpec } from '../../../model/run/lines/line-spec.ts';
 import type { RunLine } from '../../../model/run/lines/run-line.ts';
 import { chartFormatOf, runLineCodec, wideFormatOf } from '../../../model/run/lines/run-line-codec.ts';
@@ -138,6 +139,7 @@ async function putLine(
       ? { applied: withAccount(known, known.result) }
       : {};
   const jobOutputs = outputsSoFar(known);
+  const schemas = schemasOf(known);
   const remove = [
     ...(result ? [] : ['result']),
     'pollingSince',
@@ -156,6 +158,7 @@ async function putLine(
     set: {
       ...runLineCodec.encode({ spec, round, phase, until: 0, ...scope, ...applied, ...(result && { result }) }),
       ...(jobOutputs.length > 0 && runLineCodec.encode({ jobOutputs })),
+      ...(schemas.length > 0 && runLineCodec.encode({ schemas })),
       ...format,
     },
     remove,
