@@ -14,6 +14,7 @@ export type { Params, PlanValue, ProviderBlock, ReleaseContext, Scalar } from '.
 export type { Access } from '../model/op/access.ts';
 export type { Connection, OpCall } from '../model/op/call.ts';
 export type { DatabaseAddress, DatabaseLocation, DatabaseOp } from '../model/op/database.ts';
+export type { CopyProgress, CopyRequest, CopySource, DatabaseCopies, DatabaseCopy } from '../model/op/database-copy.ts';
 export type { AdoptedLine, Op, OutputSpec } from '../model/op/op.ts';
 export type {
   Applied,

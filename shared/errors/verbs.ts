@@ -175,7 +175,7 @@ export const verbs = {
   init: {
     command: 'init',
     selects: 'nothing',
-    flags: ['ci', 'add-migrations', 'database-variable', 'plan', 'dry-run'],
+    flags: ['ci', 'add-migrations', 'database-variable', 'production', 'plan', 'dry-run'],
   },
   simulate: { command: 'apply --sim', selects: 'plan' },
   'list-edits': { command: 'drift simulate', selects: 'nothing' },

@@ -30,7 +30,7 @@ export function liveTrials(account: ProviderAccount): OpTrial[] {
   });
 }
 
-function connect(op: Op, params: Params, { credential, others, provider, url }: ProviderAccount): TrialWorld {
+export function connect(op: Op, params: Params, { credential, others, provider, url }: ProviderAccount): TrialWorld {
   const requests: string[] = [];
   let fault: 'lost' | 'nonsense' | undefined;
 

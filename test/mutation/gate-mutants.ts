@@ -400,6 +400,7 @@ export const gateMutants: readonly GateMutant[] = [
     edits: [skip('neon.delete-only-copies')],
     test: 'MUT-1162',
   },
+  { name: 'init also changes a setting’s aliases', edits: [skip('init.set-one-value')], test: 'MUT-1163' },
   {
     name: 'a written secret is recorded as a literal',
     edits: [setCondition('literal.not-secret', 'true')],

@@ -1,3 +1,5 @@
+import { InvalidArgumentError } from 'commander';
+import { productionParts } from '../model/input.ts';
 import { noSelectors, ofRecreation, ofRelease, ofRemoval, ofWorkingTree } from '../selectors/declarations.ts';
 import { type CommandSpec, digestFile, flag, jobOutput, reconcile, repeatable, waiting } from './spec.ts';
 
@@ -8,6 +10,13 @@ const selection = [
   repeatable('--target <address>', 'with one stack line: release only this resource or module'),
   repeatable('--replace <address>', 'with one stack line: replace this resource'),
 ];
+
+function parseProductionParts(text: string, earlier: readonly string[] = []): string[] {
+  const parts = [...new Set([...earlier, ...text.split(',').map((part) => part.trim())])];
+  const isKnown = parts.every((part) => productionParts.some((known) => known === part));
+  if (isKnown && (parts.length === 1 || !parts.includes('none'))) return parts;
+  throw new InvalidArgumentError('It must be none, or some of migrate, promote and rehearse.');
+}
 
 export const mainCommands = {
   init: {
@@ -24,10 +33,13 @@ export const mainCommands = {
         'public',
       ]),
       flag('--add-migrations', 'add the migration lines that an existing plan lacks').default(false),
+      flag('--production <parts>', 'what to add for production, separated by commas')
+        .choices(productionParts)
+        .argParser(parseProductionParts),
       flag('--dry-run', 'show the changes without writing any file').default(false),
     ],
     selectors: ofRelease,
-    examples: ['', '--ci github', '--adopt API_URL --dry-run'],
+    examples: ['', '--ci github', '--production migrate,promote,rehearse', '--adopt API_URL --dry-run'],
     access: 'files',
     load: async () => (await import('../commands/setup/init.ts')).initCommand,
   },

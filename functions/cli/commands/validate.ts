@@ -2,6 +2,7 @@ import { registry } from '../../../shared/adapters/registry.ts';
 import { spellProblem } from '../../../shared/advice/sentences.ts';
 import { sharedSettingWarnings } from '../../../shared/engine/inspect/shared-settings.ts';
 import { migrationOrderWarnings } from '../../../shared/engine/plan-file/migration-order.ts';
+import { nothingToRehearse, rehearsalWarnings } from '../../../shared/engine/plan-file/planned-rehearsals.ts';
 import { everyProblem, lineOfProblem } from '../../../shared/errors/details.ts';
 import { type Problem, problemOf } from '../../../shared/errors/error.ts';
 import { definedFields } from '../../../shared/json/defined-fields.ts';
@@ -10,6 +11,7 @@ import type { Policy } from '../../../shared/model/config/policy.ts';
 import { activateLines } from '../../../shared/plan/activate.ts';
 import { readPlan } from '../../../shared/plan/read/read.ts';
 import { policyDenials } from '../../../shared/policy/authorize/denials.ts';
+import { warningOf } from '../../../shared/policy/guards/guard-warning.ts';
 import { type OpenHours, openHours } from '../../../shared/policy/guards/open-hours.ts';
 import { environmentPolicy, policyOf, policyPath } from '../../../shared/policy/policy.ts';
 import { planReferenceWarnings, unknownLineWarnings } from '../../../shared/policy/read/drift-rules.ts';
@@ -18,6 +20,7 @@ import { plain } from '../../../shared/render/text/escape.ts';
 import { count } from '../../../shared/render/text/labels.ts';
 import { wrapLines } from '../../../shared/render/text/wrap.ts';
 import { listed } from '../../../shared/text/quoted.ts';
+import type { PositionOf } from '../../../shared/yaml/path.ts';
 import { readerOf } from '../../queries/reader.ts';
 import type { CommandResult } from '../../queries/result.ts';
 import { guardWarnings, planAt } from '../checkout/project/guard-warnings.ts';
@@ -89,6 +92,9 @@ export function validate(
     ...(read.plan && policy?.policy ? unknownPolicyLines(read.plan, policy.policy, environments) : []),
     ...(read.plan && policy?.policy ? planReferenceWarnings(policy.policy, read.plan) : []),
     ...(policy?.policy && policy.positionOf ? guardWarnings(cwd, policy.policy, policy.positionOf, read.plan) : []),
+    ...(read.plan && policy?.policy && policy.positionOf
+      ? unrehearsable(cwd, policy.policy, policy.positionOf, read.plan, active)
+      : []),
     ...denials.flat(),
     ...(rules
       ? active.flatMap((one) =>
@@ -189,6 +195,27 @@ function denialsIn({ name, lines }: ActiveEnvironment, plan: Plan, policy: Polic
     ...definedFields({ at: positions.get(lineOfProblem(problem) ?? '') }),
     ...problem,
   }));
+}
+
+/** Warns where `commands.rehearse` cannot work. The migrations may be in another plan of the repository. */
+function unrehearsable(
+  cwd: string,
+  policy: Policy,
+  positionOf: PositionOf,
+  plan: Plan,
+  active: readonly ActiveEnvironment[],
+): Problem[] {
+  const mayMigrate = (one: Plan | undefined, environment: string): boolean =>
+    one?.lines.some((line) => 'migrations' in line.params && (line.environments?.includes(environment) ?? true)) ??
+    true;
+  return active.flatMap(({ name: environment, lines }) => {
+    if (!environmentPolicy(policy, environment).commands?.rehearse) return [];
+    const plans = [plan, ...(policy.plans.length > 1 ? policy.plans.map(({ path }) => planAt(cwd, path)) : [])];
+    const warnings = plans.some((one) => mayMigrate(one, environment))
+      ? rehearsalWarnings({ registry }, policy, { ...plan, environment, lines })
+      : [nothingToRehearse(environment)];
+    return warnings.map((warning) => warningOf(environment, warning, positionOf));
+  });
 }
 
 function previewWarnings(plan: Plan, active: readonly ActiveEnvironment[], input: Selector): Problem[] {

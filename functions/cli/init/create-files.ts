@@ -17,7 +17,11 @@ import { readerOf } from '../../queries/reader.ts';
 import type { CommandResult, Screen } from '../../queries/result.ts';
 import { foldersUpToRoot, repositoryRoot } from '../checkout/project/project-folder.ts';
 import type { Input } from '../model/input.ts';
+import { addProduction } from './add-production.ts';
 import { type AnswerName, type Answers, type Detected, detect } from './detect.ts';
+import { draftOf } from './draft.ts';
+import { editRows, type PolicyWrite, policyWriteOf, writePolicy } from './extend-files.ts';
+import { chooseParts, offerText } from './production-parts.ts';
 import { scanProject } from './repository/project-files.ts';
 import { repositoryFiles } from './repository/repository-files.ts';
 import { type StackLines, stackLines } from './stack-lines.ts';
@@ -33,7 +37,12 @@ interface Generated {
   readonly stacks: StackLines;
   readonly starter: StarterPlan;
   readonly plan: NewFile;
-  readonly policy: NewFile | undefined;
+  readonly policy: PolicyWrite | undefined;
+  /** What was set in an existing policy. */
+  readonly edits: readonly string[];
+  /** The sentences that offer what production lacks. */
+  readonly offer: string | undefined;
+  readonly hasProduction: boolean;
   readonly warnings: readonly Problem[];
 }
 
@@ -47,9 +56,12 @@ export async function createPlanFile(
     throw usageError(`Cannot adopt resources: ${input.plan} does not exist.`, 'Run the command without --adopt first.');
   const schema = linkSchema(cwd, input.plan);
   const generated = await generate(cwd, input.plan, schema.modeline, input);
-  const { plan, policy, warnings } = generated;
-  if (!dryRun)
-    createAll(cwd, [plan, ...(policy ? [policy] : []), ...(schema.copy ? [[schema.path, schema.copy] as const] : [])]);
+  const { plan, policy, edits, warnings } = generated;
+  if (!dryRun) {
+    // A repeated `init` finds its settings in an existing policy, so that can come first.
+    if (policy && !policy.isNew) writePolicy(cwd, policy);
+    createAll(cwd, [...newFiles(generated), ...(schema.copy ? [[schema.path, schema.copy] as const] : [])]);
+  }
   const schemaNote = schema.copy
     ? `${dryRun ? 'Would create' : 'Created'} ${schema.path} for editors. Commit it with the plan file.\n`
     : '';
@@ -59,11 +71,12 @@ export async function createPlanFile(
       created: !dryRun,
       path: input.plan,
       schema: schema.path,
-      ...(policy && { policy: policy[0] }),
+      ...(policy && { policy: policy.path }),
       detected: detectedDocument(generated),
       added: [],
+      ...(edits.length > 0 && { edits }),
       warnings,
-      ...(dryRun && { dryRun, text: plan[1], ...(policy && { policyText: policy[1] }) }),
+      ...(dryRun && { dryRun, text: plan[1], ...(policy && { policyText: policy.text }) }),
     },
     text: (screen) => createdText(generated, dryRun, readerOf(input), screen) + schemaNote,
   };
@@ -88,16 +101,31 @@ async function generate(cwd: string, path: string, modeline: string, answers: An
     stacks,
     answers.visibility,
   );
-  const notes = [...detected.notes, ...starter.notes, ...policy.notes];
+  const parts = await chooseParts(plan as Plan, answers.production, undefined);
+  const start = { ...draftOf({ path, bytes: Buffer.from(text), plan: plan as Plan }), policy: policy.text };
+  const draft = addProduction(cwd, start, parts);
+  const offer = offerText(draft.plan, path);
+  const notes = [...detected.notes, ...starter.notes, ...policy.notes, ...draft.notes];
   return {
     detected,
     stacks,
     starter,
-    plan: [path, text],
-    policy: policy.text === undefined ? undefined : [relative(cwd, join(root, policyPath)), policy.text],
+    plan: [path, offer ? `${String(draft.bytes).trimEnd()}\n${commentOf(offer)}` : String(draft.bytes)],
+    policy: policyWriteOf(cwd, draft),
+    edits: draft.edits,
+    offer,
+    hasProduction: draft.lines.length > 0,
     warnings: [...stacks.warnings, ...notes.map((message): Problem => ({ code: 'INIT_INCOMPLETE', message }))],
   };
 }
+
+/** One row for each sentence, so that no command is split. */
+const commentOf = (sentences: string): string => `\n# ${sentences.replaceAll(/(?<=\.) (?=[A-Z])/g, '\n# ')}\n`;
+
+const newFiles = ({ plan, policy }: Generated): NewFile[] => [
+  plan,
+  ...(policy?.isNew ? [[policy.path, policy.text] as const] : []),
+];
 
 function detectedDocument({ detected, starter, stacks }: Generated): CommandResult['document'] {
   const { found, unsupported, recipes, apps, migrations } = detected;
@@ -150,7 +178,7 @@ const otherRows = ({ detected: { unsupported, recipes }, starter }: Generated, r
   ...(starter.assumed ? [`No provider detected. Using ${exampleTitles} as examples.`] : []),
 ];
 
-function nextStep({ detected, stacks, starter, policy }: Generated, reader: Reader): string {
+function nextStep({ detected, stacks, starter, policy, hasProduction }: Generated, reader: Reader): string {
   const commit = `commit ${policyPath} to the default branch`;
   const [first] = [...environmentsOf(stacks), ...detected.cdkApps.flatMap(({ line }) => line.environments)];
   if (first !== undefined)
@@ -160,12 +188,13 @@ function nextStep({ detected, stacks, starter, policy }: Generated, reader: Read
     { verb: 'validate', when: 'Next', first: starter.todo.length > 0 ? 'fill in the placeholders' : undefined },
     { verb: 'simulate', to: 'try the plan against simulated providers' },
     policy && `Before a real run, ${commit}.`,
-    'The plan creates previews and leaves production alone.',
+    hasProduction ? undefined : 'The plan creates previews and leaves production alone.',
   );
 }
 
-function createdText(generated: Generated, dryRun: boolean, reader: Reader, { paint, columns }: Screen): string {
-  const { plan, policy, warnings, starter } = generated;
+function createdText(generated: Generated, dryRun: boolean, reader: Reader, screen: Screen): string {
+  const { paint, columns } = screen;
+  const { warnings, starter, edits, offer } = generated;
   const paragraph = (rows: readonly string[]): string => wrapLines(rows.join('\n'), columns);
   const open = (row: string): string => `${paint('open', '?')} ${plain(row, row.length)}`;
   const parts = [
@@ -174,13 +203,15 @@ function createdText(generated: Generated, dryRun: boolean, reader: Reader, { pa
       ...otherRows(generated, reader).map(open),
     ]),
     // Do not wrap a file's content.
-    ...[plan, ...(policy ? [policy] : [])].map(([name, text]) =>
+    ...newFiles(generated).map(([name, text]) =>
       dryRun ? `Would create ${name}:\n\n${text}` : paragraph([`${paint('done', '+')} Created ${name}.`]),
     ),
+    ...editRows(edits, dryRun, screen),
     paragraph([
       ...warnings.map(({ message }) => open(message)),
       ...starter.todo.map(({ path, placeholder, hint }) => open(`Fill in ${path} (${placeholder}). ${hint}`)),
       nextStep(generated, reader),
+      ...(offer ? [offer] : []),
     ]),
   ];
   return `${parts.filter((part) => part !== '').join('\n')}\n`;

@@ -8,7 +8,7 @@ import { type RecipeHint, recipeHints } from './recipe-hints.ts';
 import { folderNames, type ProjectFolder, readProject, variablesOf } from './repository/project-folders.ts';
 import type { RepositoryFiles } from './repository/repository-files.ts';
 
-export type AnswerName = 'database' | 'databaseVariable' | 'appHost' | 'visibility' | 'addMigrations';
+export type AnswerName = 'database' | 'databaseVariable' | 'appHost' | 'visibility' | 'addMigrations' | 'production';
 
 /** What the repository's files cannot tell `init`. Each is a flag, and a question in a terminal. */
 export type Answers = Pick<Input<never, AnswerName>, AnswerName>;

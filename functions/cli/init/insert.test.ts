@@ -30,6 +30,7 @@ const files: Readonly<Record<string, string>> = {
   'no newline at the end': `${head}changes:\n  - ${db}`,
   'a comment at the end of the last item': `${head}changes:\n  - ${db} # the database\n`,
   'comments below, at another indentation': `${head}changes:\n  - ${db}\n# the end\n\n\n`,
+  'comments that close the list': `${head}changes:\n  - ${db}\n\n  # - { id: later }\n`,
   'a list that is not indented': `${head}changes:\n- id: db\n  adapter: neon\n  op: branch\n`,
   'a list deep to the right': `${head}changes:\n      -   id: db\n          adapter: neon\n          op: branch\n`,
   'lines that end as Windows ends them':

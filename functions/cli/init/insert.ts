@@ -46,7 +46,8 @@ function insertInFlowList(text: string, changes: YAMLSeq, lines: readonly NewLin
 
 function insertInBlockList(text: string, changes: YAMLSeq, lines: readonly NewLine[], comment: string): Insertion {
   const token = changes.srcToken as Extract<typeof changes.srcToken, { type: 'block-seq' }>;
-  const dash = token.items.at(-1)?.start.find(({ type }) => type === 'seq-item-ind');
+  // Comments that close the list are a last item without a dash.
+  const dash = token.items.flatMap(({ start }) => start).findLast(({ type }) => type === 'seq-item-ind');
   const last = changes.items.at(-1) as { readonly range?: readonly [number, number, number] } | undefined;
   if (!dash || !last?.range) throw cannotAdd(lines);
   const indent = text.slice(lineStart(text, dash.offset), dash.offset).replace(/^\uFEFF/, '');

@@ -23,6 +23,7 @@ export function flow(value: PlanValue): string {
   if (typeof value === 'string') return scalarText(value);
   if (typeof value !== 'object' || value === null) return String(value);
   if (Array.isArray(value)) return `[${value.map(flow).join(', ')}]`;
+  if (Object.keys(value).length === 0) return '{}';
   return `{ ${Object.entries(value)
     .map(([key, each]) => `${scalarText(key)}: ${flow(each as PlanValue)}`)
     .join(', ')} }`;

@@ -3,7 +3,6 @@ import type { Refusal, StarterDatabase } from '../../../shared/adapters/definiti
 import { anyReader } from '../../../shared/advice/reader.ts';
 import { say } from '../../../shared/advice/sentences.ts';
 import type { Advice, Step } from '../../../shared/errors/advice.ts';
-import type { Params } from '../../../shared/model/config/plan.ts';
 import type { NewLine } from './line-text.ts';
 import { foldersOf, isUsable, type Migration, titleOf } from './migrations/find.ts';
 import { text } from './migrations/source/connection.ts';
@@ -76,23 +75,6 @@ export function migrationLines(
       ...usable.flatMap(notesOf),
       ...(shareOne ? [`The lines ${ids.join(', ')} migrate the same database. Check that they share one.`] : []),
     ],
-  };
-}
-
-/** The same command for production, which gets its connection from secrets with the names of the variables. */
-export function productionLine({ id, params, ...line }: NewLine, migration: Migration): NewLine {
-  const variables = Object.entries({ ...migration.tool.ownVariables, ...migration.tool.variables });
-  const secrets = variables.filter(([, { is }]) => is !== 'text').map(([name]) => [name, { secret: `env://${name}` }]);
-  const after = (params['depends_on'] as readonly string[] | undefined)?.map((one) => `${one}-production`);
-  return {
-    ...line,
-    id: `${id}-production`,
-    environments: ['production'],
-    params: {
-      ...params,
-      ...(after && { depends_on: after }),
-      env: { ...(params['env'] as Params), ...Object.fromEntries(secrets) },
-    },
   };
 }
 

@@ -20,11 +20,20 @@ const typing =
 
 test('a terminal and flags give the same files', async () => {
   const files = appWith('load()');
-  const typed = await initAs({ prompt: typing('not a name', 'SHOP', 'oracle', 'Supabase', 'netlify', 'y') }, files);
-  const flags = '--database-variable SHOP --database supabase --app-host netlify --visibility private'.split(' ');
+  const typed = await initAs(
+    { prompt: typing('not a name', 'SHOP', 'oracle', 'Supabase', 'netlify', 'y', 'y') },
+    files,
+  );
+  const flags =
+    '--database-variable SHOP --database supabase --app-host netlify --visibility private --production migrate'.split(
+      ' ',
+    );
   const flagged = await initAs({ flags, prompt: typing() }, files);
   expect([typed.plan, typed.policy]).toEqual([flagged.plan, flagged.policy]);
-  expect(typed.each('env')).toEqual({ migrate: { SHOP: { from: 'supabase.session_connection_string' } } });
+  expect(typed.each('env')).toEqual({
+    migrate: { SHOP: { from: 'supabase.session_connection_string' } },
+    'migrate-production': { SHOP: { secret: 'env://SHOP' } },
+  });
   expect([typed.each('adapter')['env'], typed.policy]).toEqual([
     'netlify',
     expect.stringContaining('failure_output: shown'),
@@ -35,7 +44,7 @@ test('without a terminal, the defaults are taken and named', async () => {
   const { plan, each, text } = await init(app);
   expect(each('values')).toEqual({ env: { SHOP_URL: { from: 'db.connection_string' } } });
   expect(text).toMatch(/uses Neon.*--database.*uses Vercel.*--app-host/);
-  expect((await initAs({ prompt: typing('', '', '') }, app)).plan).toBe(plan);
+  expect((await initAs({ prompt: typing('', '', '', '') }, app)).plan).toBe(plan);
 });
 
 test('`none` writes no line', async () => {
@@ -91,7 +100,7 @@ describe('a second init', () => {
 
   test('adds the database, the migration and the policy, once', async () => {
     const top = scratchFolder();
-    const { plan, lines, policy, text } = await initAs({ prompt: typing('y', '', 'n') }, withLine(), top);
+    const { plan, lines, policy, text } = await initAs({ prompt: typing('y', '', 'n', 'n') }, withLine(), top);
     expect([plan.startsWith(before), Object.keys(lines)]).toEqual([true, ['web', 'db', 'migrate']]);
     expect(policy).toContain('commands: {}');
     expect(text).toMatch(/Fill in changes.db.provider.project.*line web .*depends_on.*SHOP_URL/);

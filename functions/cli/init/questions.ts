@@ -1,6 +1,9 @@
 /** Completes the flags of `init`. Without a terminal it asks nothing, and leaves open what it cannot find out. */
+import { registry } from '../../../shared/adapters/registry.ts';
 import { usageError } from '../../../shared/errors/error.ts';
 import { isPlainMap, tryParseObject } from '../../../shared/json/json-value.ts';
+import { defaultPlanPath } from '../../../shared/model/config/plan.ts';
+import { readPlan } from '../../../shared/plan/read/read.ts';
 import { plain } from '../../../shared/render/text/escape.ts';
 import { runGh } from '../checkout/git/gh.ts';
 import { findRemote } from '../checkout/git/remote.ts';
@@ -9,9 +12,11 @@ import type { Context } from '../model/context.ts';
 import { confirm, type Prompt } from '../output/prompt.ts';
 import { type Answers, detect, none } from './detect.ts';
 import { isUsable, lacksVariable, type Migration, titleOf } from './migrations/find.ts';
+import { chooseParts } from './production-parts.ts';
 import { readProjectFile } from './repository/project-files.ts';
 import { repositoryFiles } from './repository/repository-files.ts';
 import { databaseChoices, hostChoices, type Section, suggestedDatabase, suggestedHost } from './sections.ts';
+import { starterPlan } from './starter.ts';
 
 export interface Asking extends Pick<Context, 'cwd'>, Partial<Pick<Context, 'environment'>> {
   readonly prompt?: Prompt | undefined;
@@ -47,7 +52,10 @@ export async function askForStarter(flags: Answers, asking: Asking): Promise<Ans
   const host = suggestedHost(detected);
   if (asking.prompt && host && !answers.appHost)
     answers = { ...answers, appHost: await choose(asking.prompt, "Who hosts the app's previews?", hostChoices, host) };
-  return askVisibility(answers, asking);
+  answers = await askVisibility(answers, asking);
+  if (!asking.prompt || answers.production) return answers;
+  const { plan } = readPlan(starterPlan(detected, answers).text, defaultPlanPath, registry);
+  return plan ? { ...answers, production: await chooseParts(plan, undefined, asking.prompt) } : answers;
 }
 
 export async function askVariable(

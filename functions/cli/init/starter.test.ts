@@ -326,21 +326,3 @@ describe('a CDK app', () => {
     expect(parse(read('lockkeeper.yaml') ?? '').environments).toEqual({ production: { stacks: {}, commands: {} } });
   });
 });
-
-test('the promotion that init offers waits for the production migration that it offers', async () => {
-  const { read, write, lockkeeper } = await init(prisma);
-  const plan = (read('release.plan.yaml') ?? '').replace(/^ {2}# (?=- | {2})/gm, '  ');
-  const policy = { version: 1, environments: { preview: { commands: {} }, production: { commands: {} } } };
-  write({ 'release.plan.yaml': plan, 'lockkeeper.yaml': JSON.stringify(policy) });
-  expect((await lockkeeper('validate')).document).toMatchObject({ problems: [], warnings: [] });
-  expect(
-    parse(plan).changes.filter(({ environments }: { environments: string[] }) => environments[0] === 'production'),
-  ).toMatchObject([
-    {
-      id: 'migrate-production',
-      env: { DATABASE_URL: { secret: 'env://DATABASE_URL' } },
-      migrations: 'prisma/migrations',
-    },
-    { id: 'release', depends_on: ['migrate-production'] },
-  ]);
-});

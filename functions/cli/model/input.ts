@@ -47,6 +47,7 @@ export interface Invocation extends SetupFlags {
   readonly appHost?: string;
   readonly visibility?: 'private' | 'public';
   readonly addMigrations?: boolean;
+  readonly production?: readonly ProductionPart[];
   readonly dryRun?: boolean;
   readonly full?: boolean;
   readonly unmanaged?: boolean;
@@ -201,3 +202,7 @@ export type DriftInput = Input<never, DriftReadFlag | DriftOutputFlag>;
 /** `--plan`, for a command that does not assume the default plan. */
 export const chosenPlan = ({ plan, planGiven }: Pick<Selector, 'plan' | 'planGiven'>): string | undefined =>
   planGiven || !planSpellings(defaultPlanPath).includes(plan) ? plan : undefined;
+
+/** What `init --production` adds. */
+export const productionParts = ['migrate', 'promote', 'rehearse', 'none'] as const;
+export type ProductionPart = (typeof productionParts)[number];

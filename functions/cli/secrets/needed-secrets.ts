@@ -1,4 +1,5 @@
 import { registry } from '../../../shared/adapters/registry.ts';
+import { plannedRehearsals } from '../../../shared/engine/plan-file/planned-rehearsals.ts';
 import { problemOf } from '../../../shared/errors/error.ts';
 import { defaultPlanPath, type Plan, type ProviderBlock } from '../../../shared/model/config/plan.ts';
 import type { Policy } from '../../../shared/model/config/policy.ts';
@@ -60,7 +61,8 @@ export function secretsOfPlan(plan: Plan, policy: Policy = policyOf()): NeededSe
     const used = [...lines.flatMap((line) => line.secrets), ...Object.values(stacks?.secrets ?? {})];
     for (const address of used.flatMap((one) => [one, readSecrets[one] ?? one]))
       for (const name of storedNames(environment, address)) needed.set(name, undefined);
-    const credentials = lines.flatMap((line) => {
+    const rehearsals = plannedRehearsals({ registry }, policy, { ...plan, environment, lines });
+    const credentials = [...lines, ...rehearsals.flatMap(({ accounts }) => accounts)].flatMap((line) => {
       const op = registry.find(line.adapter, line.op);
       return op ? credentialsOf(op, line.provider as ProviderBlock) : [];
     });

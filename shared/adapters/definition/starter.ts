@@ -18,9 +18,13 @@ export interface Starter {
   readonly isExample?: true;
   /**
    * Set if the provider runs previews. `appKey` is the setting that selects an app, and `stableUrl` the output that
-   * has the same URL for every push.
+   * has the same URL for every push. `promotion` is the op that puts a commit live, with what the team must do for it.
    */
-  readonly host?: { readonly appKey: string; readonly stableUrl?: string };
+  readonly host?: {
+    readonly appKey: string;
+    readonly stableUrl?: string;
+    readonly promotion?: { readonly op: Op; readonly note: string };
+  };
   /** Set if its line creates a PostgreSQL database. */
   readonly database?: StarterDatabase;
   /** The application needs this provider's keys as variables, so the plan gets a host even if none is detected. */
@@ -140,8 +144,8 @@ interface RowsInput {
   readonly evidence: readonly string[];
   /** For a host: the apps that it deploys. */
   readonly apps: readonly AppLine[];
-  /** The ids of the production migrations that the plan offers in comments. */
-  readonly productionMigrations: readonly string[];
+  /** The plan gets a promotion, or an offer of one that waits for a migration, so the rows need not offer one. */
+  readonly coversPromotion: boolean;
   /** For each app's line, the output that has the same URL for every push. */
   readonly stableUrls: readonly (readonly [line: string, output: string])[];
 }

@@ -15,6 +15,13 @@ function linkedProject({ json, top, path }: ProjectFiles): Record<string, unknow
   return isPlainMap(found) ? { project: found['id'], team: found['orgId'] ?? orgId } : {};
 }
 
+const promotionOffer = [
+  '  # Vercel releases the production branch without waiting for approval. To gate the code too, uncomment',
+  '  # this line. It turns off "Auto-assign Custom Production Domains" at Vercel.',
+  '  # If you add a line that migrates production, list its id in `depends_on`.',
+  '  # - { id: release, adapter: vercel, op: promote, environments: [production] }',
+];
+
 export const vercel: Adapter = {
   name: 'vercel',
   title: 'Vercel',
@@ -46,7 +53,14 @@ export const vercel: Adapter = {
     tooling: /^VERCEL(_|$)/,
     ids: linkedProject,
     isExample: true,
-    host: { appKey: 'project', stableUrl: 'branch_url' },
+    host: {
+      appKey: 'project',
+      stableUrl: 'branch_url',
+      promotion: {
+        op: promote,
+        note: 'Before you merge, turn off "Auto-assign Custom Production Domains" in each Vercel project’s settings for production. Otherwise Vercel puts the merge live without waiting.',
+      },
+    },
     order: 20,
     settings: [
       {
@@ -56,7 +70,7 @@ export const vercel: Adapter = {
       },
       { key: 'team', optional: true, hint: "team id or slug; defaults to the token's team" },
     ],
-    rows: ({ apps, productionMigrations: after }) => [
+    rows: ({ apps, coversPromotion }) => [
       '  # Environment variables for each preview. Secrets are referenced here and resolved when a run starts.',
       '  # With `sensitive`, Vercel never shows them again, except public ones such as NEXT_PUBLIC_*.',
       ...apps.flatMap(({ id, keys, values }) => [
@@ -66,12 +80,7 @@ export const vercel: Adapter = {
         ...values,
         '',
       ]),
-      '  # Vercel releases the production branch without waiting for approval. To gate the code too, uncomment',
-      '  # this line. It turns off "Auto-assign Custom Production Domains" at Vercel.',
-      after.length > 0
-        ? '  # It waits for the migrations in its `depends_on`, so uncomment those too.'
-        : '  # If you add a line that migrates production, list its id in `depends_on`.',
-      `  # - { id: release, adapter: vercel, op: promote, environments: [production]${after.length > 0 ? `, depends_on: [${after.join(', ')}]` : ''} }`,
+      ...(coversPromotion ? [] : promotionOffer),
     ],
   },
 };

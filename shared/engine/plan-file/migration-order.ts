@@ -17,7 +17,7 @@ export interface EnvironmentLines {
 }
 
 /** Line `code` should wait for line `migration`. */
-interface MissingOrder {
+export interface MissingOrder {
   readonly code: string;
   readonly migration: string;
   readonly environment: string;
@@ -31,13 +31,17 @@ export function migrationOrderWarnings(
   plan: Plan,
   environments: readonly EnvironmentLines[],
 ): Problem[] {
-  const missing = Map.groupBy(findMissing(ports, plan, environments), ({ code }) => code);
+  const missing = Map.groupBy(findMissingOrder(ports, plan, environments), ({ code }) => code);
   return plan.lines
     .flatMap((line) => (missing.has(line.id) ? warningFor(plan, line, missing.get(line.id) ?? []) : []))
     .slice(0, MAX_WARNINGS);
 }
 
-function findMissing(ports: Registry, plan: Plan, environments: readonly EnvironmentLines[]): MissingOrder[] {
+export function findMissingOrder(
+  ports: Registry,
+  plan: Plan,
+  environments: readonly EnvironmentLines[],
+): MissingOrder[] {
   const missing: MissingOrder[] = [];
   for (const { context, lines } of environments) {
     const migrations = lines.filter((line) => isMigration(opOf(ports, line), line));

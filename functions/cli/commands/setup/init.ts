@@ -15,7 +15,6 @@ import { uncommittableWarnings } from '../../checkout/project/ignored-files.ts';
 import { type PlanFile, readPlanFile } from '../../checkout/project/plan-file.ts';
 import { readPolicyFile } from '../../checkout/project/policy-file.ts';
 import { repositoryRoot } from '../../checkout/project/project-folder.ts';
-import { extendPlan, offerMigrations, replacePlan } from '../../init/add-migrations.ts';
 import {
   type Adoption,
   buildAdoptionLines,
@@ -24,7 +23,9 @@ import {
   type UnmanagedResource,
 } from '../../init/adoptable.ts';
 import { addIgnore, createPlanFile, missingIgnore } from '../../init/create-files.ts';
-import type { AnswerName } from '../../init/detect.ts';
+import { type AnswerName, none } from '../../init/detect.ts';
+import { draftOf, withLines } from '../../init/draft.ts';
+import { extendFiles, replacePlan } from '../../init/extend-files.ts';
 import { type Asking, askForStarter, checkAnswers } from '../../init/questions.ts';
 import { stacksWithoutLines } from '../../init/stack-lines.ts';
 import type { Context, FrontEndContext } from '../../model/context.ts';
@@ -55,14 +56,21 @@ const promptFor = (context: Context): Asking['prompt'] =>
 const adoptedComment = `Existing resources, adopted by \`${commandOf({ verb: 'init' })}\`.`;
 
 /**
- * Without a plan file, creates one from the repository's files. With one, offers the migrations that it lacks, or else
+ * Without a plan file, creates one from the repository's files. With one, offers the migrations that previews or production lack, or else
  * runs a plan and appends lines for the unmanaged resources it finds. With `--ci`, writes a workflow instead of adopting.
  * @throws LockkeeperError USAGE; errors from planning.
  */
 export async function initialize(input: InitInput, context: InitContext, runPlan: RunPlan): Promise<CommandResult> {
   const { cwd } = context;
   const ignore = missingIgnore(cwd, input.stateDir);
-  const result = withIgnoredFiles(await writeFiles(input, context, runPlan), cwd);
+  const before = { isStarter: writesStarter(input, cwd), hasPolicy: readPolicyFile(cwd) !== undefined };
+  checkFlags(input, before.isStarter);
+  const written = await writeFiles(input, context, runPlan);
+  const files = written.document as Written;
+  const result = withWarnings(written, [
+    ...unusedFlagWarnings(input, before, files),
+    ...ignoredFileWarnings(files, cwd),
+  ]);
   if (ignore !== undefined && !input.dryRun) addIgnore(cwd, ignore);
   if (ignore === undefined) return result;
   const paragraph = input.dryRun ? `+ .gitignore: ${ignore}` : `Added ${ignore} to .gitignore.`;
@@ -75,33 +83,36 @@ interface Written {
   readonly path?: string;
   readonly policy?: string;
   readonly schema?: string;
+  readonly added?: readonly { readonly adapter: string }[];
   readonly ci?: { readonly files: readonly { readonly path: string }[] };
   readonly warnings?: readonly Problem[];
 }
 
-function withIgnoredFiles(result: CommandResult, cwd: string): CommandResult {
-  const { path, policy, schema, ci, warnings = [] } = result.document as Written;
+function ignoredFileWarnings({ path, policy, schema, ci }: Written, cwd: string): Problem[] {
   // An editor may take its schema from the installed package.
   const copy = schema?.includes('node_modules') ? undefined : schema;
   const paths = [path, policy, copy, ...(ci?.files ?? []).map((file) => file.path)].filter(
     (file) => file !== undefined,
   );
-  const ignored = uncommittableWarnings(cwd, paths);
-  if (ignored.length === 0) return result;
-  const document = { ...result.document, warnings: [...warnings, ...ignored] };
-  return { ...result, document, text: (screen) => result.text(screen) + findingsText(ignored, screen) };
+  return uncommittableWarnings(cwd, paths);
+}
+
+function withWarnings(result: CommandResult, more: readonly Problem[]): CommandResult {
+  if (more.length === 0) return result;
+  const { warnings = [] } = result.document as Written;
+  const document = { ...result.document, warnings: [...warnings, ...more] };
+  return { ...result, document, text: (screen) => result.text(screen) + findingsText(more, screen) };
 }
 
 async function writeFiles(flags: InitInput, context: InitContext, runPlan: RunPlan): Promise<CommandResult> {
   const [{ ci }, { cwd, environment }] = [flags, context];
-  checkFlags(flags);
   const hasPlan = existsSync(resolve(cwd, flags.plan));
-  const needsAnswers = !hasPlan && !flags.adopt?.length && !(ci && hasOtherPlan(cwd));
+  const needsAnswers = writesStarter(flags, cwd);
   const input = needsAnswers ? { ...flags, ...(await askForStarter(flags, context)) } : flags;
   if (ci) return (await import('../../init/create-workflow.ts')).createWorkflow({ ...input, ci }, cwd, environment);
   if (!hasPlan) return createPlanFile(input, cwd);
   const file = readPlanFile(cwd, input.plan);
-  const offer = input.adopt?.length ? { warnings: [] } : await offerMigrations(input, file, context);
+  const offer = input.adopt?.length ? { warnings: [] } : await extendFiles(input, file, context);
   if ('result' in offer) return offer.result;
   // Adoption needs the providers' tokens. Its failure must not hide the offer.
   const sayOffer = (): void => {
@@ -116,15 +127,47 @@ async function writeFiles(flags: InitInput, context: InitContext, runPlan: RunPl
   return result;
 }
 
+const writesStarter = ({ plan, adopt, ci }: InitInput, cwd: string): boolean =>
+  !existsSync(resolve(cwd, plan)) && !adopt?.length && !(ci && hasOtherPlan(cwd));
+
 const hasOtherPlan = (cwd: string): boolean =>
   readPolicyFile(cwd)?.policy?.plans.some(({ path }) => existsSync(resolve(repositoryRoot(cwd), path))) ?? false;
 
-function checkFlags(input: InitInput): void {
+function checkFlags(input: InitInput, isStarter: boolean): void {
   checkAnswers(input);
   if (!input.ci && input.ciSource !== undefined)
     throw usageError('--ci-source needs --ci.', 'Add --ci github or --ci gitlab.');
   if (input.addMigrations && (input.ci || input.adopt?.length))
     throw usageError('--add-migrations cannot be combined with --ci or --adopt.', 'Run them one after the other.');
+  if (input.production?.some((part) => part !== none) && !isStarter && (input.ci || input.adopt?.length))
+    throw usageError(
+      '--production cannot be combined with --adopt, or with --ci once there is a plan.',
+      'Run them one after the other, --production first.',
+    );
+}
+
+/** Earlier releases accept these flags anywhere, so one without an effect is a warning. */
+function unusedFlagWarnings(
+  input: InitInput,
+  before: { isStarter: boolean; hasPolicy: boolean },
+  after: Written,
+): Problem[] {
+  const usedAnswers =
+    before.isStarter || input.addMigrations || after.added?.some(({ adapter }) => adapter === 'command');
+  const hasPlan = 'the plan exists already';
+  const unused = [
+    ['--app-host', input.appHost && !before.isStarter, hasPlan],
+    ['--database', input.database && input.database !== none && !usedAnswers, `${hasPlan}, and gets no migration`],
+    ['--database-variable', input.databaseVariable && !usedAnswers, `${hasPlan}, and gets no migration`],
+    [
+      '--visibility',
+      input.visibility && (before.hasPolicy || !after.policy),
+      'it only sets `commands.failure_output` in a new policy',
+    ],
+  ] as const;
+  return unused.flatMap(([flag, isUnused, why]) =>
+    isUnused ? [{ code: 'INIT_INCOMPLETE', message: `${flag} had no effect, because ${why}.` }] : [],
+  );
 }
 
 async function adopt(
@@ -149,9 +192,9 @@ async function adopt(
   ].map((warning) => spellProblem(warning, readerOf(input)));
   if (taken.length === 0) return adoptionResult(input, [], warnings, '');
   const newLines = taken.map(({ line }) => line);
-  const { bytes, added } = extendPlan(
+  const { bytes, added } = withLines(
     cwd,
-    file,
+    draftOf(file),
     newLines,
     adoptedComment,
     'Select fewer resources with --adopt, or add these manually',

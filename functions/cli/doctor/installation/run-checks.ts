@@ -13,6 +13,7 @@ import { queueFindings } from './queues.ts';
 import {
   notifySecretFindings,
   planSecretsFinding,
+  rehearsalFindings,
   type SecretFindings,
   secretFindings,
   standInFindings,
@@ -70,6 +71,7 @@ export async function runChecks(
       return [
         planSecretsFinding(names, prefix),
         ...standInFindings(names, prefix, policy),
+        ...rehearsalFindings(names, prefix, policy),
         ...notifySecretFindings(names, prefix, policy),
       ];
     })),

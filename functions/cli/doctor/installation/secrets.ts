@@ -1,8 +1,10 @@
 import { createPrivateKey } from 'node:crypto';
+import { registry } from '../../../../shared/adapters/registry.ts';
 import type { Step } from '../../../../shared/errors/advice.ts';
 import { orUndefined } from '../../../../shared/errors/error.ts';
 import { tryParseObject } from '../../../../shared/json/json-value.ts';
 import type { Policy } from '../../../../shared/model/config/policy.ts';
+import { allOps } from '../../../../shared/model/op/op.ts';
 import type { AppKey } from '../../../../shared/platform/github/client/as-app.ts';
 import { fingerprintKey } from '../../../../shared/secrets/keys.ts';
 import { parseReference } from '../../../../shared/secrets/reference.ts';
@@ -88,6 +90,22 @@ export function standInFindings(names: readonly string[], prefix: string, policy
     .map((name) =>
       warning(`secret ${name}`, 'merge previews need it, but it is not set', { verb: 'set-secret', name }),
     );
+}
+
+/** Warns of each environment that rehearses migrations, and has the credentials of no provider that copies databases. */
+export function rehearsalFindings(names: readonly string[], prefix: string, policy: Policy | undefined): Finding[] {
+  const copying = allOps(registry).filter(({ copies }) => copies);
+  return Object.entries(policy?.environments ?? {})
+    .filter(([, { commands }]) => commands?.rehearse)
+    .flatMap(([environment]) => {
+      const missing = copying.map(({ credentials }) =>
+        credentials
+          .map(({ variable }) => `${environment}/${variable}`)
+          .filter((name) => !names.includes(`${prefix}/${name}`)),
+      );
+      return missing.some(({ length }) => length === 0) ? [] : missing.flat();
+    })
+    .map((name) => warning(`secret ${name}`, 'rehearsals need it, but it is not set', { verb: 'set-secret', name }));
 }
 
 /** Fails for each secret that the policy's `notify` needs and that is not set. */

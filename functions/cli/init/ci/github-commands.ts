@@ -7,6 +7,7 @@ import {
   literal,
   lockkeeper,
   planEnvironment,
+  planningTime,
   prepare,
   readChecks,
   releaseOutputs,
@@ -37,6 +38,7 @@ export function commandJobs(target: Target, action: string): Entry[] {
     body: {
       if: `inputs.command && inputs.environment == ${literal(environment)}`,
       ...runner,
+      ...planningTime(target),
       environment: planEnvironment(target),
       permissions: { contents: 'read', 'pull-requests': isProtected ? 'read' : 'write', ...readChecks(target) },
       outputs: isProtected ? releaseOutputs : undefined,

@@ -10,6 +10,10 @@ import { installScript } from './programs.ts';
 
 export const runner: object = { 'runs-on': 'ubuntu-latest' };
 
+/** GitHub gives a job six hours by default. Only a self-hosted runner can have more. */
+export const planningTime = ({ planningMinutes = 0 }: Target): object =>
+  planningMinutes > 360 ? { 'timeout-minutes': planningMinutes } : {};
+
 export const expression = (text: string): string => `\${{ ${text} }}`;
 export const literal = (text: string): string => `'${text.replaceAll("'", "''")}'`;
 

@@ -142,6 +142,7 @@ function previewJobs(target: Target, releases: readonly Target[]): Entry[] {
 
 /** Runs a command that asks for approval, and passes its digest on. */
 const planning = (target: Target, command: string): object => ({
+  timeout: target.planningMinutes && `${target.planningMinutes} minutes`,
   environment: { name: ciEnvironment(target, 'plan'), action: 'prepare' },
   script: [
     ...installTools(target),

@@ -1,6 +1,7 @@
 /** What a repository's CI has to run, whatever the host. */
 
 import { registry } from '../../../../shared/adapters/registry.ts';
+import { plannedRehearsals } from '../../../../shared/engine/plan-file/planned-rehearsals.ts';
 import type { ActiveLine, Plan } from '../../../../shared/model/config/plan.ts';
 import type {
   EnvironmentPolicy,
@@ -39,6 +40,8 @@ export interface Target {
   readonly programs: readonly PinnedProgram[];
   /** The interpreters that its lines start. */
   readonly runtimes: readonly Runtime[];
+  /** How long a job that plans may take, if it rehearses migrations. */
+  readonly planningMinutes?: number | undefined;
   readonly after?: EnvironmentPolicy['after'];
   /** What a commit must pass here, for all the environments that follow. */
   readonly soak?: Soak | undefined;
@@ -125,7 +128,10 @@ function targetOf({ root, policy }: Project, environment: string, plans: readonl
   const settings = environmentPolicy(policy, environment);
   const active = plans.map(({ name, path, plan }) => {
     const lines: readonly ActiveLine[] = activateLines(plan, placeholderRelease(environment, {}), registry);
-    return { name, path, lines, access: accessOf(environment, lines, settings, notifySecrets(policy, environment)) };
+    const rehearsals = plannedRehearsals({ registry }, policy, { ...plan, environment, lines });
+    const users = [...lines, ...rehearsals.flatMap(({ accounts }) => accounts)];
+    const access = accessOf(environment, users, settings, notifySecrets(policy, environment));
+    return { name, path, lines, rehearsals, access };
   });
   const { programs, notes } = programsOf(root, active, settings);
   return {
@@ -138,6 +144,7 @@ function targetOf({ root, policy }: Project, environment: string, plans: readonl
     })),
     programs,
     runtimes: runtimesOf(active.flatMap(({ lines }) => lines)),
+    planningMinutes: planningMinutes(Math.max(...active.map(({ rehearsals }) => rehearsals.length)), settings),
     after: settings.after,
     soak: soakIn(policy, environment),
     limits: settings.previews,
@@ -149,6 +156,10 @@ function targetOf({ root, policy }: Project, environment: string, plans: readonl
     notes: [...active.flatMap(({ access }) => access.notes), ...notes],
   };
 }
+
+/** Each rehearsal may use its command's whole time limit, one after the other. An hour is left for the rest. */
+const planningMinutes = (rehearsals: number, { commands }: EnvironmentPolicy): number | undefined =>
+  commands && rehearsals > 0 ? 60 + rehearsals * Math.ceil(commands.timeLimitMs / 60_000) : undefined;
 
 function checksOf(policy: Policy, environment: string, lines: readonly ActiveLine[]): string[] {
   const release = placeholderRelease(environment, {});
