@@ -39,4 +39,15 @@ export const reviewOnceMutants: readonly GateMutant[] = [
     edits: [replace('once.difference', "$_ === 'approve'", 'true')],
     test: 'MUT-365',
   },
+  {
+    name: 'a request that shows only a difference hides a loss of data',
+    edits: [
+      replace(
+        'view.whole-forecast',
+        '$_($target, $_)',
+        '({ ...$$, lines: $$.approvalRequest?.difference ? [] : $$.lines })',
+      ),
+    ],
+    test: 'MUT-1120',
+  },
 ];

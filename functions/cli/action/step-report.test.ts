@@ -46,6 +46,26 @@ it.each([
   expect(report.summary).not.toContain('/lockkeeper approve');
 });
 
+it.each([
+  [{ GITHUB_SERVER_URL: 'https://github.test', GITHUB_REPOSITORY: 'acme/storefront' }, 'github.test/acme/storefront'],
+  [
+    { GITLAB_CI: 'true', CI_SERVER_URL: 'https://gitlab.test', CI_PROJECT_PATH: 'acme/web/storefront' },
+    'gitlab.test/acme/web/storefront/-',
+  ],
+  [{ GITHUB_SERVER_URL: 'https://github.test', GITHUB_REPOSITORY: 'acme/workflows' }, undefined],
+])('links a migration that was not rehearsed to the job’s own repository: %j', (variables, site) => {
+  const forecast = { evidence: [], unrehearsed: { paths: ['sql/1.sql'], total: 1 } };
+  const report = reportOf({ kind: 'plan', lines: [{ ...line, forecast }] });
+  const step = readStep({
+    environment: { INPUT_COMMAND: 'plan', INPUT_STACK: 'Releases' },
+    cwd: clone.folder,
+    version: '1',
+  });
+  const { summary } = buildStepReport({ step, result: runResult(report, step.invocation) }, redactor, variables);
+  const file = site ? `[\`sql/1.sql\`](https://${site}/blob/${report.commit}/sql/1.sql)` : '`sql/1.sql`';
+  expect(summary).toContain(`Not rehearsed: ${file}.`);
+});
+
 it('does not continue after a rejection', () => {
   expect(reportRun({ status: 'rejected' }, 'continue').exit).toBe(1);
 });

@@ -13,10 +13,12 @@ const isImportant = ({ importance }: Section): boolean => importance === 'import
 /** The sections that have something to say, in the order in which they matter. */
 export function viewOf(whole: ReadReport, markup: Markup): Section[] {
   const report = onlyDifference(whole);
+  // The approvers of an earlier plan may not have seen the evidence for a line that is the same in this one.
+  // mutation-point: view.whole-forecast
+  const forecast = forecastSections(whole, markup);
   const sections = [
     ...contextSections(report, markup),
-    // The approvers of an earlier plan may not have seen the evidence for a line that is the same in this one.
-    ...(isForecast(report) ? forecastSections(whole, markup) : []),
+    ...(isForecast(report) ? forecast : []),
     ...requestSections(report, markup),
     ...resultSections(report, markup),
     ...(isForecast(report) ? [] : schemaSections(report, markup)),

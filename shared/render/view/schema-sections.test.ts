@@ -73,7 +73,7 @@ describe.each(channels)('migrations in the channel %s', (_channel, render) => {
       'drops `users.legacy`, about 50,000 rows',
       'rewrites table `orders` under an exclusive lock, about 20,000 rows',
       'Rehearsed on a copy of `production`',
-      '(3 hours before this plan): `sql/2_drop.sql` took 1.7 s. Other changes: adds `users.bio`.',
+      '(3 hours before this plan): `sql/2_drop.sql` took 1.7 s. It also adds `users.bio`.',
       'Not rehearsed, because the copy could not be made: `sql/3_more.sql`.',
       'Expires',
     ].map((part) => text.indexOf(part));
@@ -89,10 +89,11 @@ describe.each(channels)('migrations in the channel %s', (_channel, render) => {
     expect(text).toContain(
       'drops `users.legacy`, about 12 rows in `staging`. It may come from a migration that is not',
     );
+    expect(text).toContain('Ran in `staging`, with its own rows');
     expect(text).toContain('Warning in `staging`: A file was skipped.');
   });
 
-  it('shows the evidence for a line whose plan was approved on the pull request', () => {
+  it('shows the evidence for a line whose plan was approved on the pull request [MUT-1120]', () => {
     const request = requestOf({ evidence: [evidenceOf(read(legacy))] });
     const difference = { digest, run: 'r', pullRequest: 7, lines: [], reasons: [] };
 
@@ -145,7 +146,7 @@ describe('a long list of losses', () => {
     expect(rows.length).toBeLessThanOrEqual(noticeLimits.rows);
     expect(rows.at(-1)).toContain('2009 data losses');
     expect(terminal(request)).toContain('14 more losses of a table’s or a column’s data, not listed by name');
-    expect(terminal(request)).toContain('Other changes: 2 changes, not listed');
+    expect(terminal(request)).toContain('took 1.7 s. 2 other changes, not listed.');
   });
 
   it('is repeated in the dialog of Slack’s button, also beside deleted resources', () => {
@@ -229,7 +230,7 @@ it('tells the age from now to a reader who has a clock', () => {
 describe('a receipt', () => {
   it.each<[Partial<LineReport>, string]>([
     [{ schema: read() }, 'Line `migrate` took 1.7 s. No schema change.'],
-    [{ status: 'failed', schema: read(bio) }, 'Line `migrate` failed after 1.7 s. Changes: added `users.bio`.'],
+    [{ status: 'failed', schema: read(bio) }, 'Line `migrate` failed after 1.7 s. It added `users.bio`.'],
     [
       { schema: { is: 'unread', why: 'the server refused' } },
       'schema changes are unknown, because the server refused.',
@@ -249,7 +250,7 @@ describe('a receipt', () => {
     const added = Array.from({ length: 9 }, (_, n) => ({ ...bio, name: `users.c${n}` }));
     const receipt = receiptOf({ schema: read(...added), forecast: { evidence: [evidenceOf(read(legacy))] } });
 
-    expect(terminal(receipt)).toContain('added `users.c5`; 3 more changes, not listed.');
+    expect(terminal(receipt)).toContain('added `users.c5`; 3 other changes, not listed.');
     expect(terminal(receipt, true)).toMatch(/added `users.c8`\n\nThe plan expected:\n {2}- drops `users.legacy`/);
   });
 

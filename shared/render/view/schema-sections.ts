@@ -72,13 +72,11 @@ function sourceItems(
     message(schemaChangeText(change, wording)),
   );
   const more = others.length - named.length + omitted.changes - omitted.losses;
-  const clauses = [
-    ...named,
-    ...(more > 0 ? [`${count(more, named.length > 0 ? 'more change' : 'change')}, not listed`] : []),
-  ];
-  if (clauses.length === 0) return [lead];
-  const title = others.length < changes.length ? 'Other changes' : 'Changes';
-  return named.length > maxOthers ? [`${lead} ${title}:`, ...clauses] : [`${lead} ${title}: ${clauses.join('; ')}.`];
+  const rest = more > 0 ? [`${count(more, 'other change')}, not listed`] : [];
+  if (named.length === 0) return [[lead, ...rest.map(sentence)].join(' ')];
+  const it = others.length < changes.length ? 'It also' : 'It';
+  const clauses = [...named, ...rest];
+  return named.length > maxOthers ? [lead, ...clauses] : [`${lead} ${it} ${clauses.join('; ')}.`];
 }
 
 /** For those who decide on a plan. */
@@ -136,12 +134,12 @@ function evidenceText(
   const { message, time } = markup;
   const verb = failed ? 'Failed' : source.is === 'rehearsal' ? 'Rehearsed' : 'Ran';
   const [place, took] = [placeText(source, report), durationText(difference.durationMs)];
+  const rows = source.is === 'upstream' ? ', with its own rows' : '';
   const files = migrations.total === 0 ? 'the command' : filesText(migrations, report, markup);
   return [
-    `${message(`${verb} ${place}${suffix(labels)}`)}, ${time(at)}${ageSuffix(at, report)}: ${files} took ${took}.`,
+    `${message(`${verb} ${place}${rows}${suffix(labels)}`)}, ${time(at)}${ageSuffix(at, report)}: ${files} took ${took}.`,
     failed && 'Its changes stayed.',
     others > 0 && `That includes ${count(others, 'migration')} outside this release.`,
-    source.is === 'upstream' && message(`With the rows of ${nameText(report.environment)}, the result may differ.`),
   ]
     .filter(Boolean)
     .join(' ');
