@@ -34,6 +34,7 @@ import { withLagging, withUnrecorded } from '../migrations/attempts/marks.ts';
 import { blockedBy, emptyResult } from '../values/job-outcomes.ts';
 import { readBuildWriters } from './build-dependencies.ts';
 import { dueCommand, runEffect, unchangedCommand, withHistoryWarnings } from './change.ts';
+import { loggedAttempt } from './databases/logged-attempt.ts';
 import { isNewDatabase } from './databases/new-database.ts';
 import { unseededWarning } from './databases/seed-edits.ts';
 import { laggingWarnings, unrecordedWarning, withWarned } from './databases/table-warnings.ts';
@@ -255,7 +256,6 @@ async function finish(
     );
   const command = withinLimits(endRun(job.ports, { ...ran, ...definedFields({ begun }) }, outcome, outputs));
   const teardown = droppedTeardowns(job.ports, before, command);
-  await saveCommand(job, entry && { ...entry, record: command }, record);
   const { last } = command;
   const { notes, ...due } = dueCommand(job, evaluation);
   const simulated = job.ports.simulated && { simulated: 'the command was not run' };
@@ -275,6 +275,8 @@ async function finish(
     ...commandPart(stored),
     ...(added.length > 0 && { warnings: [...(due.warnings ?? []), ...added] }),
   };
+  const logged = loggedAttempt(job, entry?.record ?? {}, { ...ended, earlier, shown });
+  await saveCommand(job, entry && { ...entry, record: { ...command, ...logged } }, record);
   if (last && outcome === 'succeeded') return resultWithOutputs(job, last, { ...shown, status: 'applied' });
   if (outcome === 'not-run' && job.run.progress.stopping && !stored.toolOutput)
     return { result: { ...emptyResult, status: 'skipped' } };

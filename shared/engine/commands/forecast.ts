@@ -17,11 +17,19 @@ const unlisted: PendingMigrations = {
 
 /** Undefined if the line is not due, has no pending migration, or is not planned for a protected environment. */
 export function pendingMigrations(job: CommandContext, evaluation: CommandEvaluation): PendingMigrations | undefined {
-  if (!evaluation.command.migrations || evaluation.reasons.length === 0 || !needsForecast(job.run)) return undefined;
+  const { command, last, reasons } = evaluation;
+  // Removing `migrations` from a line must not hide what the same commit adds.
+  if (!(command.migrations ?? last?.migrations) || reasons.length === 0 || !needsForecast(job.run)) return undefined;
   const { pending, ranOn } = commandSettingsOf(job.line.spec)?.history ?? {};
   if (!pending) return repeatsRelease(job, evaluation) ? undefined : unlisted;
   return ranOn && !isNewDatabase(evaluation, ranOn) ? pending.onSameDatabase : pending.onNewDatabase;
 }
+
+/** For a rehearsal that was not possible. What the files did upstream stays, but does not stand in for it. */
+export const notRehearsed = ({ migrations, forecast }: PendingMigrations, why: string): SchemaForecast => ({
+  ...withoutEvidence(migrations, why),
+  evidence: forecast.evidence,
+});
 
 /** A rollback or a repair takes a commit whose migrations this database has run, unless the commit's own run failed. */
 function repeatsRelease({ run }: CommandContext, evaluation: CommandEvaluation): boolean {

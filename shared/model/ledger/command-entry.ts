@@ -4,6 +4,7 @@ import type { CommandText, CommandWork } from '../iac/command-work.ts';
 import type { EncryptedArtifact } from '../iac/encrypted-artifact.ts';
 import type { AbandonedJob, LostReason, ToolRecord } from '../iac/tool-record.ts';
 import type { ToolFailureCause } from '../iac/tool-work.ts';
+import type { SchemaLog } from '../schema/log.ts';
 import type { Identity } from './identity.ts';
 import type { DatabaseMarks, MigrationRecord, ShownWarnings } from './migration-record.ts';
 import type { RecordEntry } from './resource-entry.ts';
@@ -126,6 +127,8 @@ export interface CommandRecord {
   readonly destroying?: string;
   /** Read it with `teardownsOf`. Absent if the line has no `destroy`. */
   readonly teardowns?: readonly Teardown[];
+  /** Only on the default branch, in an environment of a chain. */
+  readonly schemaLog?: SchemaLog;
   /** The entry holds only the teardowns of a removed line. They wait for the entry whose `sequence` is `heir`. */
   readonly inherited?: { readonly line: string; readonly scope: string; readonly heir: string };
 }

@@ -139,6 +139,8 @@ export interface HistoryCheck {
   readonly added?: NewMigrations;
   /** Only in a plan for a protected environment, if the files can be listed. A case without pending files is left out. */
   readonly pending?: { readonly onSameDatabase?: PendingMigrations; readonly onNewDatabase?: PendingMigrations };
+  /** The attempt joins the line's `schemaLog`. */
+  readonly isLogged?: true;
   /** Names the changed files that the line watches only in case its command reads them. */
   readonly outsideNote?: string;
   /** From the attempt in `ranOn`, which may be a renamed line's. */

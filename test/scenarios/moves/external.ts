@@ -10,6 +10,8 @@ import { editNames } from '../edit-names.ts';
 import { makeEdits, pullOf, type ScenarioFixture, setSecret } from '../fixture.ts';
 import { move } from '../move.ts';
 
+const names = z.array(z.string()).default([]);
+
 function currentScope(fixture: ScenarioFixture, environment?: string): ScopeAddress {
   const { number, branch } = pullOf(fixture);
   const scope = branch === 'main' ? 'main' : `pr-${number}`;
@@ -92,13 +94,39 @@ export const external = {
   }),
   /** Says how the next command jobs end. */
   jobs: move(
-    z.array(
-      z
-        .enum(commandEnds)
-        .or(z.strictObject({ notRun: z.array(z.string()).default([]), unfinished: z.array(z.string()).default([]) })),
-    ),
+    z.array(z.enum(commandEnds).or(z.strictObject({ notRun: names, unfinished: names, recorded: names }))),
     async ({ house: { commands } }, ends) => {
       commands.next = [...ends];
+      return {};
+    },
+  ),
+  /**
+   * Says what the next migration jobs find in their database: the columns that they dropped and added, or why they could not read it.
+   * `skipped` and `listed` are the files that the tool's table lacks afterwards, and had before. `noTable`: the table is unknown.
+   */
+  migrates: move(
+    z.array(
+      z.strictObject({
+        drops: names,
+        adds: names,
+        rows: z.int().default(50_000),
+        unread: z.string().optional(),
+        skipped: names,
+        listed: names,
+        noTable: z.literal(true).optional(),
+      }),
+    ),
+    async ({ house: { commands } }, found) => {
+      commands.findings = found.map(({ drops, adds, rows, unread, skipped, listed, noTable }) => {
+        const changes = [
+          ...drops.map((name) => ({ is: 'dropped', kind: 'column', name, rows }) as const),
+          ...adds.map((name) => ({ is: 'added', kind: 'column', name }) as const),
+        ];
+        return {
+          schema: unread === undefined ? { is: 'read', changes, durationMs: 400 } : { is: 'unread', why: unread },
+          ...(!noTable && { unrecorded: skipped, recordedEarlier: listed }),
+        };
+      });
       return {};
     },
   ),

@@ -8,7 +8,9 @@ export const commandEnds = ['succeeds', 'dies', 'apply-failed', 'init-failed', '
 
 export interface FakeCommands {
   /** How the next jobs end, in order. Later ones succeed. */
-  next: ((typeof commandEnds)[number] | { notRun: string[]; unfinished: string[] })[];
+  next: ((typeof commandEnds)[number] | { notRun: string[]; unfinished: string[]; recorded?: string[] })[];
+  /** What the next jobs with `migrations` find in their database, in order. Later ones report nothing. */
+  findings: Pick<Extract<ToolOutcome, { did: 'applied' }>, 'schema' | 'unrecorded' | 'recordedEarlier'>[];
   /** The variable whose value a command returns as each of its outputs. */
   relayed?: string;
   /** What the next jobs write to their output file, in order. Later ones write all outputs if they succeed, or else none. A list is written under one name. */
@@ -29,18 +31,20 @@ export function fakeCommands(runner: MemoryToolRunner): FakeCommands {
   const { tool } = runner;
   const self: FakeCommands = {
     next: [],
+    findings: [],
     writes: [],
     ran: () => self.works().map(shown),
     works: () => runner.began.map(({ work }): JobWork => work).filter(isCommand),
   };
   function answer(work: CommandWork): ToolOutcome | 'dies' {
     const end = self.next.shift() ?? 'succeeds';
-    const printed = { format: 1, toolOutput: `$ ${shown(work)}\nthe last line` } as const;
+    const found = work.migrations && self.findings.shift();
+    const printed = { format: 1, toolOutput: `$ ${shown(work)}\nthe last line`, ...found } as const;
     if (end === 'dies') return end;
     if (typeof end === 'object')
       return {
         ...printed,
-        migrations: { ...end, recorded: [], recordedEarlier: [] },
+        migrations: { recorded: [], ...end, recordedEarlier: [] },
         did: 'failed',
         cause: 'apply-failed',
         message: 'The job rolled back.',

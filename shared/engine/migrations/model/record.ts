@@ -57,6 +57,9 @@ function markOf({ caveat, isUncertain, isPartial, isInherited }: RecordedMigrati
 
 export const shortDigest = (text: string): string => Buffer.from(sha256(text), 'hex').toString('base64url').slice(0, 6);
 
+/** Identifies a file and its text in a `SchemaLog`. */
+export const loggedAs = (file: RecordedMigration): string => shortDigest(slotOf(file)) + file.digest;
+
 /** A ledger item holds two attempts, and what `destroy` needs. */
 const [maxBytes, maxNames, maxGoneNames] = [96 * 1024, 100, 20];
 

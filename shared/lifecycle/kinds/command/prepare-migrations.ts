@@ -21,7 +21,7 @@ import type { Problem } from '../../../errors/error.ts';
 import { openCheckout } from '../../../iac/checkout/checkout.ts';
 import { sourceTree } from '../../../iac/checkout/tree.ts';
 import { definedFields } from '../../../json/defined-fields.ts';
-import { commandSettingsOf } from '../../../model/kinds/command.ts';
+import { commandEntryIn, commandSettingsOf } from '../../../model/kinds/command.ts';
 import type { CommandRecord } from '../../../model/ledger/command-entry.ts';
 import type { LedgerLine } from '../../../model/ledger/entry.ts';
 import { type HistoryCheck, joinFindings, type RebuildRequest } from '../../../model/ledger/migration-record.ts';
@@ -29,8 +29,10 @@ import type { CommandLine } from '../../../model/op/kinds.ts';
 import type { LineSpec } from '../../../model/run/lines/line-spec.ts';
 import { traitsOf } from '../../../model/run/purpose/purpose-traits.ts';
 import { type Run, runAddress, runScope } from '../../../model/run/run.ts';
+import type { SchemaLog } from '../../../model/schema/log.ts';
 import { mainScope } from '../../../plan/scope.ts';
 import { isProtected } from '../../../policy/policy.ts';
+import { isInChain } from '../../../policy/promotion.ts';
 import { opOf } from '../../../runtime/line-call.ts';
 import type { Ports } from '../../../runtime/ports.ts';
 import { readLedger } from '../../../store/ledger/ledger-line.ts';
@@ -50,9 +52,10 @@ import {
   type MigratingLine,
   migrationsOf,
 } from './earlier-migrations.ts';
-import { forecastLine } from './forecast-line.ts';
+import { type ForecastContext, forecastLine } from './forecast-line.ts';
 import { type Context, judgeLine, whyNoPreview } from './judge-line.ts';
 import { storeNewMigrations } from './new-migrations.ts';
+import { upstreamsOf } from './upstream-logs.ts';
 
 interface Checked {
   readonly history?: HistoryCheck;
@@ -98,6 +101,7 @@ export async function withMigrations(
     predecessor,
     commits: new Map(),
     tree: sourceTree(openCheckout(archive)),
+    upstreams: upstreamsOf(ports, run, loaded.policy),
   };
   const checks = new Map<string, Checked>();
   for (const { spec, command } of migrating)
@@ -115,7 +119,12 @@ function checkUndeclared({ ledger, tree }: Context, spec: LineSpec): Checked {
   return onSameDatabase ? { history: { onSameDatabase, ranOn: { resources: attempt.resources } } } : {};
 }
 
-async function checkLine(context: Context, spec: LineSpec, command: CommandLine, source: Source): Promise<Checked> {
+async function checkLine(
+  context: Context & ForecastContext,
+  spec: LineSpec,
+  command: CommandLine,
+  source: Source,
+): Promise<Checked> {
   const { ports, run, tree, commits } = context;
   const declared = declaredFiles(tree, command);
   const unreadable = findUnreadable(tree, declared);
@@ -149,12 +158,20 @@ async function checkLine(context: Context, spec: LineSpec, command: CommandLine,
   const added = source.mayAsk ? await storeNewMigrations(ports, spec.id, files, ran) : undefined;
   const pending =
     source.forecasts && current.length > 0
-      ? forecastLine(context, current, attempt && findPending(current, ran, unpackMigrations(record)))
+      ? await forecastLine(context, {
+          id: spec.id,
+          current,
+          pending: attempt ? findPending(current, ran, unpackMigrations(record)) : [],
+          recorded: ran,
+          log: logWith(context.ledger, attempt),
+        })
       : undefined;
+  const isLogged = run.scope === mainScope && isInChain(context.loaded.policy, run.environment);
   return {
     history: {
       ...[definedFields(findSkipped(facts, parent?.atFork)), ofOutside].reduce(withFindings, findings),
       ...definedFields({ ranOn, earlier: warned, added, pending }),
+      ...(isLogged && { isLogged }),
       // A mistyped folder must not erase the record.
       record: (hasNone && recorded) || { ...record, ...definedFields({ outside }) },
     },
@@ -194,6 +211,9 @@ async function ownRunsOf({ ports, run, ledger, plan }: Context, database: string
 
 const ownAttempt = (ledger: readonly LedgerLine[], { id }: LineSpec): CommandRecord['last'] =>
   ledger.flatMap((item) => (item.line === id && lastAttemptOf(item)) || [])[0];
+
+const logWith = (ledger: readonly LedgerLine[], attempt: CommandRecord['last']): SchemaLog =>
+  commandEntryIn(ledger.find((item) => attempt && lastAttemptOf(item) === attempt))?.record.schemaLog ?? [];
 
 function findAttempt({ ledger, plan }: Context, spec: LineSpec, line: MigratingLine): CommandRecord['last'] {
   const own = ownAttempt(ledger, spec);
