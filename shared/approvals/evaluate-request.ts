@@ -22,6 +22,7 @@ import { denialOf, withAllowRules } from './decisions/apply-ruling.ts';
 import { decidedRun, loadEligibleApprovers } from './decisions/eligible-approvers.ts';
 import { type DecisionOutcome, type EligibleApprovers, evaluateDecisions } from './decisions/evaluate-decisions.ts';
 import { reportedApprovers, vouchedBy } from './decisions/reported-approvers.ts';
+import { withoutUninformedApprovals } from './decisions/uninformed-approvals.ts';
 import { bindingHolds, holdsOfRun } from './gate/holds-of-run.ts';
 import { judgePlan, matchedReviews } from './judge-plan.ts';
 import { evaluateUnprotected } from './window-gate.ts';
@@ -107,7 +108,8 @@ export async function approversOfRequest(
   const voucher = vouchedBy(ports, people);
   // Locally nobody is verified, so a review rule asks for the local user's approval like any other plan.
   const target = { ...decidedRun(run), reviews: voucher === 'nobody' ? [] : reviews };
-  const known = withCarriedApprovals(await loadEligibleApprovers(ports, policy, target, people), decisions);
+  const carried = withCarriedApprovals(await loadEligibleApprovers(ports, policy, target, people), decisions);
+  const known = withoutUninformedApprovals(carried, decisions, reviews ?? []);
   const eligible = {
     github: () => known,
     ci: () => reportedApprovers(known, policy, run, people),

@@ -1,11 +1,12 @@
 import { together } from '../async/together.ts';
 import { LockkeeperError } from '../errors/error.ts';
+import { definedFields } from '../json/defined-fields.ts';
 import { findPlanDocument, type PlanDocument } from '../model/approval/plan-document.ts';
 import type { PlanFacts } from '../model/approval/plan-facts.ts';
 import type { Ruling } from '../model/approval/ruling.ts';
 import type { Policy } from '../model/config/policy.ts';
 import { type Run, runScope } from '../model/run/run.ts';
-import { hasRules } from '../policy/rules-of.ts';
+import { hasLossRule, hasRules } from '../policy/rules-of.ts';
 import type { Ports } from '../runtime/ports.ts';
 import { planFacts, recordRuling } from '../store/approvals/rule-records.ts';
 import { readLedger } from '../store/ledger/ledger-line.ts';
@@ -14,6 +15,7 @@ import { withConftest } from './conftest/with-conftest.ts';
 import { limitRuling } from './gate/limit-ruling.ts';
 import { applyRules } from './rules/apply-rules.ts';
 import { lineFacts } from './rules/line-facts.ts';
+import { factsOfStoredLine } from './rules/schema-facts.ts';
 
 /**
  * Applies the policy's rules to a stored plan, and keeps the result for the run's reports. It can be repeated with a newer policy.
@@ -52,7 +54,25 @@ async function readRuledPlan(
     planFacts.read(ports, run.id, digest),
   ]);
   if (!found.document) throw new LockkeeperError(found.problem);
-  return { document: found.document, facts: facts ?? (await factsAfterPlanning(ports, run)) };
+  const { document } = found;
+  const known = facts ?? (await factsAfterPlanning(ports, run));
+  const isAboutLosses = !document.kind && hasLossRule(policy, [run.environment, ...(run.settings.protects ?? [])]);
+  return { document, facts: isAboutLosses ? await withUnboundRisks(ports, run, document, known) : known };
+}
+
+/** For a plan that was made before the rule on losses. Its digest does not cover them. */
+async function withUnboundRisks(ports: Ports, run: Run, { lines }: PlanDocument, facts: PlanFacts): Promise<PlanFacts> {
+  const unbound = lines.filter(
+    ({ adapter, op, schema, effects }) =>
+      !schema && ports.registry.find(adapter, op)?.command && effects.some(({ action }) => action === 'run'),
+  );
+  if (unbound.length === 0) return facts;
+  const stored = new Map((await readRunLines(ports.table, run.id)).map((line) => [line.spec.id, line]));
+  const added = unbound.map(({ id, adapter, op }) => {
+    const { schema: _stored, ...known } = facts[id] ?? { environments: [run.environment], ops: [`${adapter}.${op}`] };
+    return [id, { ...known, ...definedFields({ schema: factsOfStoredLine(ports.registry, run, stored.get(id)) }) }];
+  });
+  return { ...facts, ...Object.fromEntries(added) };
 }
 
 /** The ruling on a plan, whether it is only shown or waits for approval. */

@@ -8,6 +8,7 @@ import { overwritesOf } from '../model/run/lines/overwrites.ts';
 import type { RunLine } from '../model/run/lines/run-line.ts';
 import { traitsOf } from '../model/run/purpose/purpose-traits.ts';
 import type { Run } from '../model/run/run.ts';
+import { hasRisks } from '../model/schema/risks.ts';
 import type { Ports } from '../runtime/ports.ts';
 
 const termsKey = (run: string, digest: string): string => `runs/${run}/terms-${digest}.json`;
@@ -54,7 +55,7 @@ async function treeOf({ codeHost }: Pick<Ports, 'codeHost'>, run: Run): Promise<
 
 function lineTerms({ registry }: Pick<Ports, 'registry'>, line: PlannedLine, planned: RunLine): LineTerms {
   const { spec } = planned;
-  const { id, adapter, op, redeploys, leftOut } = line;
+  const { id, adapter, op, redeploys, leftOut, schema } = line;
   const { promotes, stack, command } = registry.find(adapter, op) ?? {};
   const { params, provider, account, recipe, needs, writes } = spec;
   const defined = [adapter, op, params, provider, account, recipe, needs, writes, redeploys, leftOut];
@@ -69,6 +70,8 @@ function lineTerms({ registry }: Pick<Ports, 'registry'>, line: PlannedLine, pla
     effects: promotes === undefined ? effects : effects.map(withoutCommit),
     ...((promotes ?? stack ?? command) !== undefined && { runsCode: true }),
     ...(scanned.length > 0 && { scannedEdits: sha256(canonicalJson(scanned)) }),
+    // mutation-point: once.losses
+    ...(hasRisks(schema) && { schema }),
   };
 }
 

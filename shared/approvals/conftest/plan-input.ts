@@ -4,6 +4,7 @@ import { resourceOf } from '../../model/approval/differences.ts';
 import { type Effect, isWrite, sortEffects } from '../../model/approval/effect.ts';
 import type { PlanDocument, PlannedLine } from '../../model/approval/plan-document.ts';
 import type { EncryptedArtifact } from '../../model/iac/encrypted-artifact.ts';
+import { commandJobOf } from '../../model/kinds/command.ts';
 import { stackJobOf } from '../../model/kinds/stack.ts';
 import { isPlanning } from '../../model/phase/phase.ts';
 import type { RunLine } from '../../model/run/lines/run-line.ts';
@@ -60,6 +61,7 @@ function lineInput(
   line: RunLine | undefined,
   environment: string,
 ): object {
+  const forecast = commandJobOf(line?.result)?.forecast;
   return {
     id,
     adapter,
@@ -74,5 +76,6 @@ function lineInput(
       waitsFor: effect.waitsFor,
     })),
     changes: redactor.maskJson(line?.result?.changes ?? []),
+    ...(forecast && { forecast: redactor.maskJson(forecast) }),
   };
 }

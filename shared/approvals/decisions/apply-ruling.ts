@@ -1,4 +1,6 @@
+import { advised } from '../../errors/advice.ts';
 import type { Problem } from '../../errors/error.ts';
+import type { SchemaFacts } from '../../model/approval/plan-facts.ts';
 import type { Ruling } from '../../model/approval/ruling.ts';
 import type { RunWithRequest } from '../../model/run/run.ts';
 import type { Ports } from '../../runtime/ports.ts';
@@ -9,13 +11,25 @@ const maxNamedDenials = 5;
 /** A plan that keeps becoming stale would be allowed and planned again for ever (I11), so later requests go to a person. */
 export const maxUnattendedRequests: number = 10;
 
+const schemaAdvice: Readonly<Record<SchemaFacts['causes'][number], string>> = {
+  loss: 'If the loss is intended, change the rule to `then: review` on the default branch, and change it back after the release. Otherwise remove the migration.',
+  unrehearsed:
+    'To get a migration rehearsed, release it through the upstream environment, or set `commands.rehearse` and fix what prevents it. To release it without that, change the rule to `then: review` on the default branch.',
+};
+
 /** The error for a denied plan. Undefined if no rule denies it. */
 export function denialOf(ruling: Ruling | undefined): Problem | undefined {
   // mutation-point: rules.deny
   if (ruling?.verdict !== 'deny') return undefined;
   const named = ruling.denials.slice(0, maxNamedDenials).map(({ message }) => message);
   const more = ruling.denials.length - named.length;
-  return { code: 'RULE_DENIED', message: `${named.join(' ')}${more > 0 ? ` There are ${more} more denials.` : ''}` };
+  const message = `${named.join(' ')}${more > 0 ? ` There are ${more} more denials.` : ''}`;
+  const causes = new Set(ruling.denials.flatMap(({ schema = [] }) => schema));
+  return {
+    code: 'RULE_DENIED',
+    message,
+    ...(causes.size > 0 && advised(...[...causes].map((cause) => schemaAdvice[cause]))),
+  };
 }
 
 /** Approves a request that `allow` rules cover, unless people have decided it. */

@@ -16,6 +16,7 @@ import {
   judgeUnplanned,
   type LineRules,
 } from './judge-effect.ts';
+import { schemaSubject, unreadMigration } from './schema-facts.ts';
 import { type Subject, subjectsOf } from './subjects.ts';
 
 /** Gives each effect of a plan its verdict. Pure. */
@@ -31,14 +32,16 @@ export function applyRules(
     return judgeLine(line, subjectsIn(registry, document, line, own), rulesOfLine(policy, document.scope, own));
   });
   const verdict = strictest(judged.map((one) => one.verdict));
-  const reviewing = judged.flatMap(({ objections }) => objections.filter((rule) => rule.verdict === 'review'));
+  const reviews = judged.flatMap(({ objections, schema }) =>
+    objections.filter((rule) => rule.verdict === 'review').map((rule) => reviewOf(rule, schema)),
+  );
   return {
     verdict,
     effects: judged
-      .map(({ objections: _objections, ...effect }) => effect)
+      .map(({ objections: _objections, schema: _schema, ...effect }) => effect)
       .sort((a, b) => verdicts.indexOf(b.verdict) - verdicts.indexOf(a.verdict)),
     denials: judged.flatMap(denialsOf),
-    reviews: [...new Map(reviewing.map((rule) => [`${rule.environment} ${rule.name}`, rule])).values()].map(reviewOf),
+    reviews: [...new Map(reviews.map((review) => [`${review.environment} ${review.rule}`, review])).values()],
     allowedBy: verdict === 'allow' ? [...new Set(judged.flatMap(({ rules }) => rules))].sort() : [],
   };
 }
@@ -49,10 +52,15 @@ export function subjectsIn(
   line: PlannedLine,
   facts: LineFacts,
 ): Subject[] {
-  return subjectsOf(line, facts, kind, (name) => {
+  const subjects = subjectsOf(line, facts, kind, (name) => {
     const [adapter = '', op = ''] = name.split('.');
     return stackOpOf(registry.find(adapter, op)) !== undefined;
   });
+  const migrates = registry.find(line.adapter, line.op)?.forwardOnly;
+  const schema = kind ? undefined : migrates ? unreadMigration : schemaSubject(line, facts.schema);
+  return subjects.map((subject) =>
+    schema && (migrates || subject.action === 'run') ? { ...subject, schema } : subject,
+  );
 }
 
 export const rulesIn = (policy: Policy, environments: readonly string[]): EnvironmentRule[] =>
@@ -83,16 +91,21 @@ function judgeLine(line: PlannedLine, subjects: readonly Subject[], scope: LineR
   return [...writes, ...redeploys, judgeUnplanned(line.id, unplanned, scope)];
 }
 
-const denialsOf = ({ verdict, rules, line, resource, action }: JudgedEffect): Denial[] =>
-  (verdict === 'deny' ? rules : []).map((rule) => ({
-    rule,
-    line,
-    ...definedFields({ resource }),
-    message: `Rule "${rule}" denies the plan: line ${line} would ${action === 'todo' ? 'ask for' : action} ${resource ?? 'what it declares'}.`,
-  }));
+const denialsOf = ({ verdict, rules, line, resource, action, objections, schema }: JudgedEffect): Denial[] =>
+  (verdict === 'deny' ? rules : []).map((rule) => {
+    const about = { rule, line, ...definedFields({ resource }) };
+    if (schema && objections.some(({ name, match }) => name === rule && match.schema))
+      return { ...about, message: `Rule "${rule}" denies line ${line}: ${schema.text}.`, schema: schema.causes };
+    const what = `${action === 'todo' ? 'ask for' : action} ${resource ?? 'what it declares'}`;
+    return { ...about, message: `Rule "${rule}" denies the plan: line ${line} would ${what}.` };
+  });
 
-const reviewOf = ({ name, environment, required, approvers, teams }: EnvironmentRule): RequiredReview => ({
+const reviewOf = (
+  { name, environment, required, approvers, teams, match }: EnvironmentRule,
+  schema: JudgedEffect['schema'],
+): RequiredReview => ({
   rule: name,
   environment,
   ...definedFields({ required, approvers, teams }),
+  ...(match.schema && schema?.isUnbound && { isNew: true }),
 });

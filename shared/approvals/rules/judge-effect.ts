@@ -5,6 +5,7 @@ import type { OptIn } from '../../model/config/rule.ts';
 import { ruleNames } from '../../render/text/approval/approval-text.ts';
 import { listed } from '../../text/quoted.ts';
 import { fullyMatches, matchesLine, mayMatch, namesResource } from './match.ts';
+import type { SchemaSubject } from './schema-facts.ts';
 import type { Subject } from './subjects.ts';
 
 export interface EnvironmentRule extends Rule {
@@ -24,6 +25,7 @@ export interface LineRules {
 export interface JudgedEffect extends EffectVerdict {
   /** The `deny` and `review` rules that match. */
   readonly objections: readonly EnvironmentRule[];
+  readonly schema?: Subject['schema'];
 }
 
 type Finding = Pick<JudgedEffect, 'verdict' | 'rules' | 'reason' | 'objections'>;
@@ -33,10 +35,26 @@ const namesOf = (rules: readonly Rule[]): string[] => [...new Set(rules.map(({ n
 const needsReview = (reason: string): Finding => ({ verdict: 'review', rules: [], reason, objections: [] });
 
 export function judgeEffect(subject: Subject, scope: LineRules): JudgedEffect {
-  const { line, resource, action } = subject;
+  const { line, resource, action, schema } = subject;
   // mutation-point: rules.strictest
   const objections = scope.rules.filter(({ verdict, match }) => verdict !== 'allow' && mayMatch(match, subject));
-  return { line, resource, action, ...(objectionOf(objections) ?? allowanceOf(subject, scope)) };
+  const onLosses = objections.filter(({ match }) => match.schema);
+  if (!schema || onLosses.length === 0)
+    return { line, resource, action, ...(objectionOf(objections) ?? allowanceOf(subject, scope)) };
+  return { line, resource, action, schema, ...findingOnLosses(schema, objections, onLosses) };
+}
+
+/** While the evidence has yet to come, a rule on losses neither objects nor lets an `allow` rule promise anything. */
+function findingOnLosses(
+  { causes, text }: SchemaSubject,
+  objections: readonly EnvironmentRule[],
+  onLosses: readonly EnvironmentRule[],
+): Finding {
+  const isOpen = causes.length === 0;
+  const found = objectionOf(isOpen ? objections.filter((rule) => !onLosses.includes(rule)) : objections);
+  const later = `the release decides ${ruleNames(namesOf(onLosses))}, because ${text}`;
+  if (!found) return needsReview(later);
+  return { ...found, reason: isOpen ? `${found.reason}; ${later}` : `${found.reason}: ${text}` };
 }
 
 /** A redeploy only delivers its line's writes, so their rules cover it. A rule that lists `redeploy` can object to it. */
@@ -50,6 +68,7 @@ export function judgeRedeploy(
     ({ verdict, match }) =>
       verdict !== 'allow' &&
       match.action?.includes('redeploy') &&
+      !match.schema &&
       subjects.some((subject) =>
         mayMatch({ ...match, action: ['redeploy'] }, { ...subject, implied: [...subject.implied, 'redeploy'] }),
       ),
@@ -70,6 +89,7 @@ export function judgeUnplanned(line: string, why: string, { rules, facts }: Line
       (match.action?.includes(action) ?? true) &&
       !match.address &&
       !match.path &&
+      !match.schema &&
       (!match.type || matchesLine({ op: match.type }, { line, ops })),
   );
   const denial = objectionOf(certain);

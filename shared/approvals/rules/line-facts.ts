@@ -2,6 +2,7 @@ import { entryEffect } from '../../engine/remove/removal-effects.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import type { LineFacts } from '../../model/approval/plan-facts.ts';
 import type { RuleAction } from '../../model/config/rule.ts';
+import { commandJobOf } from '../../model/kinds/command.ts';
 import type { Entry, LedgerLine } from '../../model/ledger/entry.ts';
 import { lineTraitsOf } from '../../model/op/line-kind.ts';
 import type { OpRegistry } from '../../model/op/op.ts';
@@ -11,6 +12,7 @@ import type { RunLine } from '../../model/run/lines/run-line.ts';
 import { isLeftOut } from '../../model/run/on-failure.ts';
 import { isRemoval } from '../../model/run/purpose/purpose.ts';
 import { environmentsOf, type Run } from '../../model/run/run.ts';
+import { factsOfForecast } from './schema-facts.ts';
 
 export const opsOf = ({ adapter, op, recipe }: Pick<LineSpec, 'adapter' | 'op' | 'recipe'>): string[] => [
   `${adapter}.${op}`,
@@ -31,6 +33,7 @@ export function lineFacts(run: Run, { spec, result }: RunLine, held: LedgerLine 
     }),
     ...(unknown.length > 0 && { unknown: Object.fromEntries(unknown) }),
     ...definedFields({ unplanned: whyUnplanned(result), hookChanges: result?.hookChanges }),
+    ...definedFields({ schema: factsOfForecast(commandJobOf(result)?.forecast) }),
   };
 }
 

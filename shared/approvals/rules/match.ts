@@ -25,6 +25,7 @@ function mayMatchAs(match: RuleMatch, subject: Subject): boolean {
     matchesLine(match, subject) &&
     matchesAny(match.type, subject.types) &&
     matchesAny(action, [...subject.actions, ...subject.implied]) &&
+    (match.schema === undefined || subject.schema !== undefined) &&
     (address?.some((glob) => mayBeAt(glob, subject)) ?? true) &&
     (path?.some((glob) => mayChange(pathIn(subject, glob), subject)) ?? true)
   );
@@ -37,6 +38,7 @@ export function fullyMatches(match: RuleMatch, subject: Subject): boolean {
   return (
     matchesLine(match, subject) &&
     matchesAny(match.type, subject.types) &&
+    match.schema === undefined &&
     subject.actions.every(isListed) &&
     (address === undefined || placesOf(subject).every((names) => address.some((glob) => isAt(glob, names, subject)))) &&
     (path === undefined ||

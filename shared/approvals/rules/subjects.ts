@@ -7,6 +7,7 @@ import type { PlanDocument, PlannedLine } from '../../model/approval/plan-docume
 import type { LineFacts } from '../../model/approval/plan-facts.ts';
 import { type OptIn, type RuleAction, ruleActions } from '../../model/config/rule.ts';
 import { compareFingerprints } from '../../secrets/fingerprint.ts';
+import type { SchemaSubject } from './schema-facts.ts';
 
 /** One write of a plan. */
 export interface Subject {
@@ -32,6 +33,8 @@ export interface Subject {
   /** The placeholders in `resource`. */
   readonly placeholders: readonly string[];
   readonly novel: readonly OptIn[];
+  /** Only for a write that migrates a schema, unless it is known to lose nothing. */
+  readonly schema?: SchemaSubject;
 }
 
 const movedFrom = 'move from ';

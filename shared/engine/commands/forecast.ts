@@ -4,7 +4,7 @@ import { commandSettingsOf } from '../../model/kinds/command.ts';
 import { rollbackOf } from '../../model/run/purpose/purpose.ts';
 import { traitsOf } from '../../model/run/purpose/purpose-traits.ts';
 import { needsForecast } from '../../model/run/run.ts';
-import { type PendingMigrations, withoutEvidence } from '../../model/schema/forecast.ts';
+import { type PendingMigrations, type SchemaForecast, withoutEvidence } from '../../model/schema/forecast.ts';
 import { isNewDatabase } from './databases/new-database.ts';
 import type { CommandEvaluation } from './evaluate.ts';
 import type { CommandContext } from './records/context.ts';

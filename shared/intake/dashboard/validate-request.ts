@@ -110,7 +110,7 @@ async function awaitsApprovalFor(
   request: RowRequest,
 ): Promise<boolean> {
   const warning = migrationWarning(request.digest, await readLinesOfRound(ports.table, run));
-  if (warning && !showedWarning(request, warning.text)) return false;
+  if (warning && !showedWarning(request, warning)) return false;
   const { document } = await findPlanDocument(ports.objects, run.approval.request.digest);
   return (
     document !== undefined &&

@@ -18,12 +18,14 @@ type Registry = Pick<Ports, 'registry'>;
 const maxWarnings = 5;
 
 export function knownLine(ports: Registry, line: ActiveLine, context: ReleaseContext): KnownLine {
-  const written = ports.registry.find(line.adapter, line.op)?.writesEnvironment(line.params, line.provider, context);
+  const op = ports.registry.find(line.adapter, line.op);
+  const written = op?.writesEnvironment(line.params, line.provider, context);
   let resources: ReturnType<KnownLine['resources']> | undefined;
   return {
     id: line.id,
     ops: opsOf(line),
     environments: [context.environment, written ?? context.environment],
+    migrates: op?.forwardOnly === true || op?.command?.of(line.params).migrations !== undefined,
     resources() {
       resources ??= imaginedChanges(ports, line, context).map(({ key, fields }) => ({
         address: key,

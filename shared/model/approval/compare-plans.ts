@@ -30,7 +30,7 @@ export interface PlanComparison {
   readonly changedAnnotations: readonly { readonly line?: string; readonly what: (typeof annotations)[number] }[];
 }
 
-const annotations = ['accepted', 'drift', 'ignored', 'redeploys', 'warnings'] as const;
+const annotations = ['accepted', 'drift', 'ignored', 'redeploys', 'schema', 'warnings'] as const;
 
 /** Compares two plans. Values are fingerprinted, so the result names the differing attributes but not their values. */
 export function comparePlans(earlier: PlanDocument, later: PlanDocument): PlanComparison {

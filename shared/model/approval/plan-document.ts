@@ -5,6 +5,7 @@ import { sha256 } from '../../json/sha256.ts';
 import type { Objects } from '../../ports/objects.ts';
 import type { DriftKind } from '../ledger/drift.ts';
 import type { LedgerLine } from '../ledger/entry.ts';
+import type { SchemaRisks } from '../schema/risks.ts';
 import { type Effect, isWrite, sortEffects, withoutSavedPlan } from './effect.ts';
 import { putByDigest } from './put-by-digest.ts';
 
@@ -54,6 +55,8 @@ export interface PlannedLine {
   readonly ignored?: readonly string[];
   /** The op's description of what it redeploys after writing. Since format 2. */
   readonly redeploys?: string;
+  /** For a command that is due, if its environment has a rule on losses or `rehearse`. */
+  readonly schema?: SchemaRisks;
   /** Warning names, such as `adopts`. Omitted if empty. Since format 2. */
   readonly warnings?: readonly string[];
 }

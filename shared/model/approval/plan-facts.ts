@@ -18,8 +18,17 @@ export interface LineFacts {
   /** The attributes of a stack's resources whose configured value is known only after the apply, by resource key. */
   readonly unknown?: Readonly<Record<string, readonly string[]>>;
   readonly hookChanges?: readonly HookChange[];
+  readonly schema?: SchemaFacts;
   /** By the address of a resource or a whole stack. Absent if no `allow` rule could match the line when it was planned. */
   readonly bindings?: Readonly<Record<string, Binding>>;
+}
+
+/** What a line's pending migrations mean to a rule on losses. */
+export interface SchemaFacts {
+  /** Why the rule matches. Empty if the run only plans, and the release will know more. */
+  readonly causes: readonly ('loss' | 'unrehearsed')[];
+  /** The same in lower-case clauses. */
+  readonly text: string;
 }
 
 /** How a resource or stack relates to the last release that wrote it. */

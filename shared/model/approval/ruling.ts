@@ -1,5 +1,6 @@
 import type { Rule } from '../config/policy.ts';
 import type { RuleAction, Verdict } from '../config/rule.ts';
+import type { SchemaFacts } from './plan-facts.ts';
 
 /** What a policy's rules say about one plan. It holds names, never values. */
 export interface Ruling {
@@ -33,6 +34,8 @@ export interface Denial {
   readonly resource?: string;
   /** A sentence that names the rule and the resource. */
   readonly message: string;
+  /** For a rule on losses: why it matches. */
+  readonly schema?: SchemaFacts['causes'];
 }
 
 /** Without `approvers` and `teams`, the environment's approvers count. Without `required`, one approval does. */
@@ -40,6 +43,8 @@ export interface RequiredReview extends Pick<Rule, 'required' | 'approvers' | 't
   readonly rule: string;
   /** The environment that has the rule. */
   readonly environment: string;
+  /** A rule on losses that is newer than the plan. Only a decision on this very request has seen what it matches. */
+  readonly isNew?: true;
 }
 
 export const strictest = (results: readonly Verdict[]): Verdict =>

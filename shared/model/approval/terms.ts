@@ -1,4 +1,5 @@
 import { canonicalJson } from '../../json/canonical-json.ts';
+import type { SchemaRisks } from '../schema/risks.ts';
 import { findChangedValues, findPlanDifferences, resourceOf } from './differences.ts';
 import type { Effect } from './effect.ts';
 
@@ -25,6 +26,8 @@ export interface LineTerms {
   readonly runsCode?: true;
   /** Digest of the overwritten edits that only a scan has read. The effects do not show them. */
   readonly scannedEdits?: string;
+  /** The losses and unrehearsed migrations, if the plan is bound to any. */
+  readonly schema?: SchemaRisks;
 }
 
 /** How a plan differs from one that was approved. */
@@ -61,6 +64,11 @@ function compareLine(approved: LineTerms | undefined, now: LineTerms, hasOtherFi
     };
   if (approved.definition !== now.definition)
     return { lines: [{ id }], reasons: [`The definition or provider account of line ${id} changed.`] };
+  if (canonicalJson(approved.schema ?? {}) !== canonicalJson(now.schema ?? {}))
+    return {
+      lines: [{ id }],
+      reasons: [`Line ${id} has other losses or unrehearsed migrations than the approved one.`],
+    };
   if (canonicalJson(approved) === canonicalJson(now)) return { lines: [], reasons: [] };
   const plans = [{ lines: [approved] }, { lines: [now] }] as const;
   const { gone = [], other = [] } = Object.groupBy(findPlanDifferences(...plans), ({ what }) =>

@@ -31,4 +31,6 @@ export interface RuleMatch {
   readonly type?: readonly string[];
   readonly address?: readonly string[];
   readonly path?: readonly string[];
+  /** Never in an `allow` rule. `loss` also matches what was not rehearsed. */
+  readonly schema?: readonly 'loss'[];
 }

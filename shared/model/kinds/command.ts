@@ -6,6 +6,8 @@ import { possibleTeardowns } from '../ledger/teardown.ts';
 import type { CommandJobRecord, CommandSettings } from '../run/lines/command-job.ts';
 import type { CommandPart, KindPart } from '../run/lines/line-result.ts';
 import type { LineSpec } from '../run/lines/line-spec.ts';
+import type { RunLine } from '../run/lines/run-line.ts';
+import { risksOf, type SchemaRisks } from '../schema/risks.ts';
 import { convertSealed, type EntryKind } from './entry-kind.ts';
 
 export const commandEntries: EntryKind<CommandEntry> = {
@@ -59,3 +61,9 @@ export const commandPart = (record: CommandJobRecord): CommandPart => ({ kind: '
 
 export const commandJobOf = (result: KindPart | undefined): CommandJobRecord | undefined =>
   result?.kind === 'command' ? result.record : undefined;
+
+/** What a decision on a planned line is bound to. Undefined if the line is not due, or its environment has not opted in. */
+export const boundRisksOf = ({ spec, result }: Pick<RunLine, 'spec' | 'result'>): SchemaRisks | undefined =>
+  spec.kind === 'command' && spec.bindsRisks && result?.effects?.some(({ action }) => action === 'run')
+    ? risksOf(commandJobOf(result)?.forecast)
+    : undefined;

@@ -2,7 +2,7 @@
 
 import type { RuleMatch } from '../../model/config/rule.ts';
 
-export type GlobKey = Exclude<keyof RuleMatch, 'action'>;
+export type GlobKey = Exclude<keyof RuleMatch, 'action' | 'schema'>;
 
 export function isMalformed(key: GlobKey, glob: string): boolean {
   if (key === 'line') return !/^[a-z*][a-z0-9_*-]*$/.test(glob);

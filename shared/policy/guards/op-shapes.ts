@@ -10,6 +10,8 @@ export interface OpShape {
   /** Undefined for an op that this process lacks, which may do anything. */
   readonly kind: LineKindName | undefined;
   readonly actions: readonly RuleAction[] | undefined;
+  /** The action with which a line of it can migrate a schema. */
+  readonly migratesBy: RuleAction | undefined;
   /** Globs that every address or path matches. Undefined if any is possible. */
   readonly addresses: readonly string[] | undefined;
   readonly paths: readonly string[] | undefined;
@@ -21,6 +23,8 @@ export interface KnownLine {
   readonly ops: readonly string[];
   /** The environments whose rules judge it. Undefined if they are not known. */
   readonly environments: readonly string[] | undefined;
+  /** Whether it has `migrations`, or its op migrates a schema. Undefined if that is not known. */
+  readonly migrates?: boolean;
   /** What it would create. Empty if only a tool can tell. */
   resources(): readonly { readonly address: string; readonly paths: readonly string[] }[];
 }
@@ -42,7 +46,8 @@ export function shapeOf(registry: OpRegistry, ops: readonly string[]): OpShape {
   const kind = op && classify(op).kind;
   const own = op?.promotes === undefined ? kind && actionsOfKind[kind] : (['update', 'forget', 'move'] as const);
   const { addresses, paths } = op?.effectForms ?? {};
-  return { ops, kind, actions: own && op?.redeploy ? [...own, 'redeploy'] : own, addresses, paths };
+  const migratesBy = kind === 'command' ? 'run' : op?.forwardOnly && 'create';
+  return { ops, kind, actions: own && op?.redeploy ? [...own, 'redeploy'] : own, migratesBy, addresses, paths };
 }
 
 /** @param recipes each recipe's op and name. */

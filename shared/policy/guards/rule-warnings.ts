@@ -83,6 +83,7 @@ function findingsOf(rule: Rule, rules: readonly Rule[], context: RuleContext): F
       ...unmatched('address', (glob) => isUnmatchedAddress(glob, typed)),
       ...unmatched('path', (glob) => isUnmatchedPath(glob, typed)),
     ],
+    () => schemaFindings(rule, typed, context),
     () => allowFindings(rule),
     () => shadowFindings(rule, rules, candidates.shapes),
   ];
@@ -203,6 +204,20 @@ function actionFindings(rule: Rule, shapes: readonly OpShape[], named: readonly 
   const taken = [...new Set(group.flatMap(({ actions = [] }) => actions))];
   const message = `${quoted(`action: ${action.join(', ')}`)} matches nothing of ${quoted(name)}: its actions are ${listed(taken)}`;
   return [{ path: ['match', 'action'], message, hint: 'List one of those, or remove `action` to match them all.' }];
+}
+
+function schemaFindings({ match }: Rule, { shapes, lines }: Candidates, { knows }: RuleContext): Finding[] {
+  if (!match.schema) return [];
+  const nothing = (why: string, hint: string): Finding[] => [
+    { path: ['match', 'schema'], message: `\`schema: loss\` matches nothing: ${why}`, hint },
+  ];
+  if (!shapes.some(({ kind, migratesBy }) => !kind || (migratesBy && matchesSome(match.action, [migratesBy]))))
+    return nothing('it is about the `run` of a command with `migrations`', 'Remove the keys that exclude one.');
+  // A run also lists the lines of other environments, whose parameters it does not know.
+  const isUndeclared = knows === 'every plan' && lines.every(({ migrates }) => migrates === false);
+  return isUndeclared
+    ? nothing('none of its lines has `migrations`', 'Add `migrations` to the line that changes the schema.')
+    : [];
 }
 
 function allowFindings(rule: Rule): Finding[] {

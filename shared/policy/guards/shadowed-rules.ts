@@ -42,6 +42,7 @@ function coversPlaces({ match: outer }: Rule, { match: inner }: Rule, shapes: re
     (covers(outer.op, inner.op) || coversOps(outer.op)) &&
     (covers(outer.type, inner.type) || (shapes.every(({ kind }) => kind !== 'stack') && coversOps(outer.type))) &&
     covers(outer.address, inner.address) &&
+    covers(outer.schema, inner.schema) &&
     covers(withChildren(outer.path), inner.path)
   );
 }

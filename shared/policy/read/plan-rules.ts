@@ -34,6 +34,12 @@ export function validateRules({ root, refuse }: PolicyCheck, ops?: readonly stri
         refuse([...path, key], `only a rule with \`then: ${verdict}\` takes \`${key}\``);
     if (rule['then'] === 'allow' && isPlainMap(rule['match']) && Object.keys(rule['match']).length === 0)
       refuse([...path, 'match'], 'an `allow` rule must say what it allows, as in `{ line: banner, action: update }`');
+    // mutation-point: rules.schema-never-allows
+    if (rule['then'] === 'allow' && isPlainMap(rule['match']) && rule['match']['schema'] !== undefined)
+      refuse(
+        [...path, 'match', 'schema'],
+        'a schema difference is evidence, and never waives an approval: use `schema` with `then: deny` or `then: review`',
+      );
     const approverCount = countApprovers(root, path);
     if (approverCount !== undefined && Number(rule['required']) > approverCount)
       refuse([...path, 'required'], 'the rule lists fewer approvers than it requires');

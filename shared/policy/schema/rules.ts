@@ -32,6 +32,9 @@ const match = z
     path: globs('tags.*').describe(
       'An attribute that changes, or one that contains it. An `allow` rule must cover every changed attribute.',
     ),
+    schema: oneOrList(z.enum(['loss'])).describe(
+      'For `deny` and `review`: `loss` matches a line whose pending migrations drop a table or column, empty a table, or were not rehearsed.',
+    ),
   })
   .meta({ id: 'ruleMatch' });
 

@@ -91,9 +91,11 @@ export function notesOf(row: Row, at: CommandTarget): string[] {
   const { lastFailed, check, drift, pending, orphans, repaired, applied, migrations } = row;
   const state = rowState(row);
   const notes: string[] = [];
-  if (migrations && [pending?.digest, drift?.digest].includes(migrations.digest))
-    for (const text of migrations.text.split('\n'))
+  if (migrations && [pending?.digest, drift?.digest].includes(migrations.digest)) {
+    for (const text of migrations.risks?.split('\n') ?? []) notes.push(`⚠️ ${message(text)}`);
+    for (const text of migrations.text.split('\n').filter(Boolean))
       notes.push(`⚠️ ${code('MIGRATIONS_CHANGED')}: ${message(text)} The migration tool may skip the change.`);
+  }
   if (row.unsure && (state === 'pending' || state === 'drift'))
     notes.push(
       '❔ Not fully scanned since the last run, so this list may be incomplete. Select **Rescan all** to update it.',

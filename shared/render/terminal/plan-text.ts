@@ -11,6 +11,7 @@ import type { RunReport } from '../../model/run/report.ts';
 import type { PlanWithRequests } from '../../store/approvals/find-plan.ts';
 import { resourceLabelsOf, shortDigest } from '../text/approval/approval-text.ts';
 import { overwritesTitle, overwriteText } from '../text/approval/overwrite-text.ts';
+import { riskText } from '../text/approval/risk-text.ts';
 import { shownRulings } from '../text/approval/ruling-text.ts';
 import { fileChangeOf, isReadableField } from '../text/command-fields.ts';
 import { plain } from '../text/escape.ts';
@@ -247,7 +248,8 @@ function annotationText(plan: PlanWithRequests, line: string | undefined, what: 
   const label = resourceLabelsOf(plan.shown).label;
   const from =
     line === undefined ? { warnings: plan.document.warnings } : plan.document.lines.find(({ id }) => id === line);
-  const annotation = (from as Partial<PlannedLine> | undefined)?.[what];
+  const planned = from as Partial<PlannedLine> | undefined;
+  const annotation = what === 'schema' ? riskText(planned?.schema ?? {}) : planned?.[what];
   if (annotation === undefined || annotation.length === 0) return 'none';
   if (typeof annotation === 'string') return plain(annotation);
   return annotation
@@ -265,6 +267,7 @@ const annotationLabels = {
   drift: 'drift',
   ignored: 'ignored paths',
   redeploys: 'redeployments',
+  schema: 'losses',
   warnings: 'warnings',
 } as const;
 

@@ -9,6 +9,7 @@ import {
   storePlan,
 } from '../../model/approval/plan-document.ts';
 import { isKeep, type PlanValue } from '../../model/config/plan.ts';
+import { boundRisksOf } from '../../model/kinds/command.ts';
 import type { DriftItem } from '../../model/ledger/drift.ts';
 import type { LineSpec } from '../../model/run/lines/line-spec.ts';
 import type { RunLine } from '../../model/run/lines/run-line.ts';
@@ -89,6 +90,7 @@ function plannedLine({ spec, result }: RunLine, redeploys: string | undefined): 
     ...(accepted ? { accepted } : {}),
     ...unlessEmpty('drift', drift.map(drifted).sort(byResource)),
     ...(redeploys !== undefined && effects.some(isWrite) ? { redeploys } : {}),
+    ...definedFields({ schema: boundRisksOf({ spec, ...definedFields({ result }) }) }),
     ...unlessEmpty('ignored', distinct([...keptPaths(spec), ...ignored])),
     ...unlessEmpty('warnings', distinct(Object.keys(notes))),
   };

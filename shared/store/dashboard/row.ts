@@ -142,7 +142,7 @@ export interface Row {
   readonly drift?: Drift;
   readonly check?: FailedCheck;
   /** Migration warnings for the changes with this digest. `text` separates them with newlines, and has secrets masked. */
-  readonly migrations?: { readonly digest: string; readonly text: string };
+  readonly migrations?: { readonly digest: string; readonly text: string; readonly risks?: string };
   /** The outside edits that the request of this run undoes, as masked sentences. */
   readonly overwrites?: { readonly run: string; readonly count: number; readonly texts: readonly string[] };
   readonly lastFailed?: FailedRun;
@@ -191,11 +191,15 @@ export function rowState(row: Pick<Row, 'open' | 'failed' | 'pending' | 'drift' 
 export const isOlder = (a: AsOf, b: AsOf | undefined): boolean =>
   b !== undefined && (a.fence < b.fence || (a.fence === b.fence && a.at < b.at));
 
-const suffixFor = (warning: string): string => `.${sha256(warning).slice(0, 16)}`;
+type MigrationWarning = NonNullable<Row['migrations']>;
+
+export const warningText = ({ text, risks }: MigrationWarning): string => [text, risks].filter(Boolean).join('\n');
+
+const suffixFor = (warning: MigrationWarning): string => `.${sha256(warningText(warning)).slice(0, 16)}`;
 
 /** The `run` in a checkbox's marker. It identifies the migration warning beside the checkbox, so a request proves what its page showed. */
 export const markerRun = ({ migrations }: Row, changes: Pending | Drift): string =>
-  migrations && migrations.digest === changes.digest ? changes.run + suffixFor(migrations.text) : changes.run;
+  migrations && migrations.digest === changes.digest ? changes.run + suffixFor(migrations) : changes.run;
 
-export const showedWarning = ({ run }: Pick<CheckboxMarker, 'run'>, warning: string): boolean =>
+export const showedWarning = ({ run }: Pick<CheckboxMarker, 'run'>, warning: MigrationWarning): boolean =>
   run.endsWith(suffixFor(warning));

@@ -9,6 +9,7 @@ import type { RunLine } from '../../model/run/lines/run-line.ts';
 import { type RecheckingRun, type Run, type RunWithRequest, runScope } from '../../model/run/run.ts';
 import { type ConsumedApproval, wasApproved } from '../../model/run/run-approval.ts';
 import type { RunUpdate } from '../../model/run/run-change.ts';
+import { hasNewRisks } from '../../model/schema/risks.ts';
 import { requiresRecheck } from '../../policy/policy.ts';
 import { isStack } from '../../runtime/line-call.ts';
 import type { BasePorts, Ports } from '../../runtime/ports.ts';
@@ -129,6 +130,10 @@ async function hasUnseenEdits(
 const leavesOutMore = (approved: PlanDocument, fresh: PlanDocument): boolean =>
   fresh.lines.some(({ id, leftOut }) => leftOut && !approved.lines.some((line) => line.id === id && line.leftOut));
 
+/** A migration's evidence can grow while its request waits. Row estimates and times are not compared. */
+const hasUnseenRisks = (approved: PlanDocument, fresh: PlanDocument): boolean =>
+  fresh.lines.some(({ id, schema }) => hasNewRisks(approved.lines.find((line) => line.id === id)?.schema, schema));
+
 /**
  * Compares the fresh plan with the approved plan by address and action; each line compares values before it writes. If they match, the
  * approved plan runs. Otherwise records `plan.stale`, discards the approval and releases the lease.
@@ -144,7 +149,8 @@ export async function evaluateRecheck(
   if (!approved.document) return { problem: approved.problem };
   const found = compareReplanned(approved.document, document, digest);
   const isBlocked = recheck.afterScan && leavesOutMore(approved.document, document);
-  const isUnseen = await hasUnseenEdits(ports, run, lines);
+  // mutation-point: recheck.unseen
+  const isUnseen = hasUnseenRisks(approved.document, document) || (await hasUnseenEdits(ports, run, lines));
   if (!found.differs && !isBlocked && !isUnseen && !haveStackValuesChanged(ports, approved.document, document)) {
     await enterApprovalCheck(ports, run, { approval: { recheck: { ...recheck, holds: true } } });
     return undefined;

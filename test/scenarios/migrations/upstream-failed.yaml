@@ -10,6 +10,7 @@ policy:
       approvers:
         - { github: robin, aws: "arn:aws:iam::111122223333:user/robin" }
         - { github: alex, aws: "arn:aws:iam::111122223333:user/alex" }
+        - { github: kim, aws: "arn:aws:iam::111122223333:user/kim" }
 plan:
   - { id: db, adapter: neon, op: branch, name: "${ctx.env}" }
   - &migrate
@@ -25,13 +26,13 @@ plan:
 steps:
   - migrates: [{ adds: [users.legacy] }, { adds: [users.legacy] }]
   - { main: true, files: { sql/1_a.sql: a, app/index.js: one } }
-  - command: apply --env production
+  - command: apply --env production --branch main
   - { command: approve $digest, as: alex, expect: { status: complete } }
   - jobs: [{ recorded: [sql/2_drop.sql], notRun: [sql/3_c.sql] }]
   - migrates: [{ drops: [users.legacy] }, { adds: [users.c], listed: [sql/1_a.sql, sql/2_drop.sql] }]
   - { main: true, files: { sql/2_drop.sql: drop, sql/3_c.sql: wrong }, expect: { status: failed } }
   - { main: true, files: { sql/3_c.sql: right } }
-  - command: apply --env production
+  - command: apply --env production --branch main
     expect:
       status: awaiting
       lines:
@@ -45,9 +46,9 @@ steps:
   - { command: approve $digest, as: alex, expect: { status: complete } }
   - jobs: [init-failed]
   - { main: true, files: { sql/4_fix.sql: fix }, expect: { status: failed } }
-  - command: plan --env production
+  - command: plan --env production --branch main
     expect: { lines: { migrate: { report: { forecast: { unrehearsed: { total: 1, comesLater: true } } } } } }
-  - { command: apply --env production, expect: { problem: PROMOTION_PENDING } }
+  - { command: apply --env production --branch main, expect: { problem: PROMOTION_PENDING } }
   - command: hotfix $run --reason outage
     as: robin
     expect:

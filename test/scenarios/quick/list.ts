@@ -112,6 +112,7 @@ export const quickGroups = {
     'migrations/dashboard.yaml',
     'migrations/long-lived.yaml',
     'migrations/relayed.yaml',
+    'migrations/upstream.yaml',
     'on-failure/released.yaml',
     'on-failure/waits.yaml',
     'order/cycle.yaml',

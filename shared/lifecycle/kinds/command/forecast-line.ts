@@ -10,8 +10,10 @@ import { fileOf, type Migration } from '../../../engine/migrations/model/migrati
 import { hasRun, isImported, loggedAs, type RecordedMigration } from '../../../engine/migrations/model/record.ts';
 import { definedFields } from '../../../json/defined-fields.ts';
 import { leadingItems } from '../../../json/leading-items.ts';
+import type { Policy } from '../../../model/config/policy.ts';
 import type { HistoryCheck } from '../../../model/ledger/migration-record.ts';
 import { traitsOf } from '../../../model/run/purpose/purpose-traits.ts';
+import type { Run } from '../../../model/run/run.ts';
 import { countLosses, isLoss, type SchemaDifference } from '../../../model/schema/difference.ts';
 import {
   type MigrationList,
@@ -22,6 +24,8 @@ import {
 } from '../../../model/schema/forecast.ts';
 import type { SchemaLog } from '../../../model/schema/log.ts';
 import { environmentPolicy } from '../../../policy/policy.ts';
+import { hasLossRule } from '../../../policy/rules-of.ts';
+import type { PhaseLine } from '../../../store/runs/phase.ts';
 import { foreignText, listed } from '../../../text/quoted.ts';
 import type { Context } from './judge-line.ts';
 import type { UpstreamLogs, Upstreams } from './upstream-logs.ts';
@@ -62,6 +66,18 @@ export async function forecastLine(
     onSameDatabase: forecastOf(pending, alreadyHad(line)),
     onNewDatabase: forecastOf(current, new Set()),
   });
+}
+
+/** Without either opt-in, a plan's digest and the decisions that carry over to it do not depend on its forecast. */
+export function withBoundRisks(
+  policy: Policy,
+  { environment }: Run,
+  lines: readonly PhaseLine[],
+): readonly PhaseLine[] {
+  if (!environmentPolicy(policy, environment).commands?.rehearse && !hasLossRule(policy, [environment])) return lines;
+  return lines.map((line) =>
+    line.spec.kind === 'command' ? { ...line, spec: { ...line.spec, bindsRisks: true } } : line,
+  );
 }
 
 /** The files that a failed release has committed here are still part of that release. */

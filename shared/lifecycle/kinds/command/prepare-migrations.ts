@@ -52,7 +52,7 @@ import {
   type MigratingLine,
   migrationsOf,
 } from './earlier-migrations.ts';
-import { type ForecastContext, forecastLine } from './forecast-line.ts';
+import { type ForecastContext, forecastLine, withBoundRisks } from './forecast-line.ts';
 import { type Context, judgeLine, whyNoPreview } from './judge-line.ts';
 import { storeNewMigrations } from './new-migrations.ts';
 import { upstreamsOf } from './upstream-logs.ts';
@@ -79,7 +79,7 @@ export async function withMigrations(
 ): Promise<readonly PhaseLine[]> {
   const { archive, predecessor } = source;
   const plan = new Map([...loaded.lines, ...(loaded.leftOut ?? [])].map((line) => [line.id, line]));
-  const lines = withDatabases(ports, plan, prepared);
+  const lines = withDatabases(ports, plan, source.forecasts ? withBoundRisks(loaded.policy, run, prepared) : prepared);
   const hasApprover = isProtected(loaded.policy, run.environment);
   const commands = lines.flatMap(({ spec }) => {
     const command =

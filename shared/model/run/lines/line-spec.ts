@@ -28,6 +28,8 @@ export interface StackLineSpec extends CommonSpec {
 export interface CommandLineSpec extends CommonSpec {
   readonly kind: 'command';
   readonly settings: CommandSettings;
+  /** In a plan for an environment that has a rule on losses, or rehearses: a decision is bound to the line's risks. */
+  readonly bindsRisks?: true;
 }
 
 interface CommonSpec {
