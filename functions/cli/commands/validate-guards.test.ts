@@ -46,6 +46,26 @@ const rules = (...all: string[]): string => `rules: [${all.join(', ')}]`;
 const windows = (...entries: string[]): string =>
   `windows: [${entries.map((entry) => `{ ${entry}${entry.includes('zone') ? '' : ', zone: UTC'} }`).join(', ')}]`;
 
+describe('a rule on losses', () => {
+  const migrating = `${services}  - { id: migrate, adapter: command, op: run, run: ./migrate, migrations: sql }\n`;
+
+  test.each([
+    ['schema: loss', services, 'none of its lines has `migrations`'],
+    ['schema: loss, line: wipe', migrating, 'none of its lines has `migrations`'],
+    ['schema: loss, op: neon.branch', migrating, 'the `run` of a command'],
+    ['schema: loss, action: delete', migrating, 'the `run` of a command'],
+  ])('with %s gets a warning if it can match nothing', (match, plan, why) => {
+    expect(warnings(rules(rule(match)), plan)).toEqual([expect.stringContaining(why)]);
+  });
+
+  test('does not shadow a wider rule, but a wider one shadows it', () => {
+    expect(warnings(rules(rule('schema: loss'), rule('line: migrate', 'allow', 'b')), migrating)).toEqual([]);
+    expect(warnings(rules(rule('schema: loss', 'review'), rule('line: "*"', 'deny', 'b')), migrating)).toEqual([
+      expect.stringContaining('it has no effect'),
+    ]);
+  });
+});
+
 describe('a deny rule that can match nothing gets a warning [SEC-653]', () => {
   test.each([
     'line: "wipe, seed"',

@@ -85,6 +85,25 @@ const attemptMayHave = {
   files: textMap,
   outputs: mapOf(record({ sensitive: boolean })),
 };
+const schemaChange = record({ is: isText, kind: isText, name: text }, { rows: number, from: text, to: text, how: text });
+const loggedRun = record(
+  {
+    run: isText,
+    began: isText,
+    at: isText,
+    ran: texts,
+    tried: texts,
+    helpers: texts,
+    schema: either(
+      record({ is: oneOf('unread'), why: text }),
+      record(
+        { is: oneOf('read'), changes: listOf(schemaChange), durationMs: number },
+        { omitted: record({ changes: number, losses: number }) },
+      ),
+    ),
+  },
+  { isFirst: flag, failed: flag, warnings: texts },
+);
 const command = record(
   {},
   {
@@ -94,6 +113,7 @@ const command = record(
     ),
     begun: record(attemptHas, attemptMayHave),
     destroying: text,
+    schemaLog: listOf(loggedRun),
     teardowns: listOf(
       record(
         { ...ranAt, origin: text, destroy },

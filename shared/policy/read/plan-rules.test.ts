@@ -25,10 +25,18 @@ test.each([
   ['{ name: a, match: {}, then: deny, required: 2 }', /only a rule with `then: review` takes `required`/],
   ['{ name: a, match: { line: a }, then: allow, approvers: [{ github: ada }] }', /takes `approvers`/],
   ['{ name: a, match: {}, then: review, including: [code] }', /only a rule with `then: allow`/],
+  ['{ name: a, match: { schema: none }, then: deny }', /schema.*`loss`/],
   ['{ name: a, match: {}, then: allow }', /must say what it allows/],
   ['{ name: a, match: {}, then: review, required: 2, approvers: [{ github: ada }] }', /fewer approvers/],
 ])('refuses %s', (rules, expected) => {
   expect(errorsOf(`production: { rules: [${rules}] }`)).toEqual([expect.stringMatching(expected)]);
+});
+
+test('[SEC-1136] refuses an `allow` rule that depends on a schema difference', () => {
+  const errorsFor = (then: string) =>
+    errorsOf(`production: { rules: [{ name: a, match: { schema: loss }, then: ${then} }] }`);
+  expect(errorsFor('allow')).toEqual([expect.stringContaining('never waives an approval')]);
+  expect([errorsFor('deny'), errorsFor('review')]).toEqual([[], []]);
 });
 
 test('refuses rules and Conftest in an environment that is not protected', () => {

@@ -38,6 +38,7 @@ export const quickGroups = {
     'rules/denied-before-merge.yaml',
     'rules/denied-recreate.yaml',
     'rules/ineffective-guards.yaml',
+    'rules/loss-rule-added.yaml',
     'rules/try-on-branch.yaml',
     'slack/approved.yaml',
     'stale/values-drifted-recheck-off.yaml',

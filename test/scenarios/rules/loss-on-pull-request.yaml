@@ -23,7 +23,6 @@ plan:
     run: ./migrate
     env: { DATABASE_URL: { from: db.direct_connection_string } }
     migrations: sql
-    when_changed: [app]
     environments: [staging, production]
 steps:
   - migrates: [{ adds: [users.legacy] }]
@@ -41,5 +40,5 @@ steps:
   - { comment: /lockkeeper approve $digest, as: robin }
   - migrates: [{ drops: [users.legacy] }]
   - merge: squash
-    expect: { environment: production, status: awaiting, report: { approvalRequest: { difference: { reasons: [~has other losses] } } } }
+    expect: { environment: production, status: awaiting, check: { says: has other losses } }
   - { command: approve $digest, as: robin, expect: { status: complete } }

@@ -21,7 +21,6 @@ plan:
     run: ./migrate
     env: { DATABASE_URL: { from: db.direct_connection_string } }
     migrations: sql
-    when_changed: [app]
     environments: [staging, production]
 steps:
   - migrates: [{ drops: [users.legacy] }]

@@ -69,10 +69,12 @@ function gapIn(attempts: SchemaLog, file: RecordedMigration, mixed: ReadonlySet<
   );
   const hasRunOther = (): boolean => attempts.some(({ ran }) => ran.map(placeOf).includes(placeOf(logged)));
   if (end < 0) return { is: hasRunOther() ? 'edited' : 'incomplete' };
-  const parts = attempts.slice(0, end + 1);
+  const hasTried = ({ tried }: LoggedRun): boolean => tried.map(placeOf).includes(placeOf(logged));
+  const parts = attempts.filter((entry, at) => at === end || (at < end && hasTried(entry)));
   const [why] = parts.flatMap(({ schema }) => (schema.is === 'unread' ? schema.why : []));
   // mutation-point: forecast.unread
   if (why !== undefined) return { is: 'unread', why };
+  // mutation-point: forecast.mixed
   return parts.some((entry) => mixed.has(entry)) ? { is: 'mixed' } : undefined;
 }
 
