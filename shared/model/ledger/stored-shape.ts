@@ -85,7 +85,10 @@ const attemptMayHave = {
   files: textMap,
   outputs: mapOf(record({ sensitive: boolean })),
 };
-const schemaChange = record({ is: isText, kind: isText, name: text }, { rows: number, from: text, to: text, how: text });
+const schemaChange = record(
+  { is: isText, kind: isText, name: text },
+  { rows: number, from: text, to: text, how: text },
+);
 const loggedRun = record(
   {
     run: isText,
