@@ -17,6 +17,7 @@ import { sideBySide } from './emulator/side-by-side.ts';
 import { planFile } from './plan-file.ts';
 import { redaction } from './redaction.ts';
 import type { Row } from './row.ts';
+import { schemaDifference } from './schema-difference.ts';
 import { bundleSizes, withBundles } from './webhook/bundle-size.ts';
 import { callsBeforeAnswer, freshProcess } from './webhook/fresh-process.ts';
 import { importTimes } from './webhook/import-time.ts';
@@ -36,6 +37,7 @@ export const parts: Readonly<Record<string, Part>> = {
   'start-up': { gates: false, measure: startUp },
   scale: { gates: false, measure: scale },
   postgres: { gates: false, measure: remoteState },
+  schema: { gates: false, measure: schemaDifference },
   wide: { gates: false, measure: wideStack },
   'plan-file': { gates: false, measure: planFile },
   redaction: { gates: false, measure: redaction },

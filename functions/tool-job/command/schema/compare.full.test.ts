@@ -119,7 +119,7 @@ const tables: Case[] = [
     'a rewrite of an empty table',
     'CREATE TABLE a (id integer)',
     'ALTER TABLE a ALTER id TYPE bigint',
-    ['rewritten table a (0)', 'retyped column a.id from integer to bigint (0)'],
+    ['rewritten table a (0)', 'retyped column a.id from integer to bigint'],
   ],
   [
     'a rewrite that keeps the type, without an index',
@@ -134,7 +134,7 @@ const tables: Case[] = [
     'DROP NOT NULL',
     'CREATE TABLE a (id integer NOT NULL)',
     'ALTER TABLE a ALTER id DROP NOT NULL',
-    ['altered column a.id nullable (0)'],
+    ['altered column a.id nullable'],
   ],
   [
     'defaults',
@@ -187,7 +187,7 @@ const otherObjects: Case[] = [
     role,
     `CREATE TYPE next AS ENUM ('CANARY 2'); ALTER TABLE members ALTER role TYPE next USING role::text::next;
       DROP TYPE role; ALTER TYPE next RENAME TO role`,
-    ['rewritten table members (0)', 'altered column members.role definition (0)', 'altered type role definition'],
+    ['rewritten table members (0)', 'altered column members.role definition', 'altered type role definition'],
   ],
   [
     'a column that a type takes with it',
@@ -312,6 +312,7 @@ const families: Case[] = [
       'added trigger events.t',
     ],
   ],
+  ['a default of only the parent', events, 'ALTER TABLE ONLY events ALTER kind SET DEFAULT 1', ['altered column events.kind default']],
   ['an inherited column', cities, 'ALTER TABLE cities DROP size', ['dropped column cities.size (10)']],
   ['a column of only the parent', cities, 'ALTER TABLE ONLY cities DROP size', ['dropped column cities.size (7)']],
   ['a table with its heir', cities, 'DROP TABLE cities CASCADE', ['dropped table cities (10)']],

@@ -1,11 +1,11 @@
 /** Turns two snapshots of a catalog into the changes that a person would name. */
 
-import type { Alteration, SchemaChange } from '../../../../shared/model/schema/difference.ts';
+import { type Alteration, isLoss, type SchemaChange } from '../../../../shared/model/schema/difference.ts';
 import type { CatalogObject, Column, Table } from '../../../../shared/platform/postgres/catalog/objects.ts';
 import type { After, Before } from '../../../../shared/platform/postgres/catalog/snapshot.ts';
 import { type Matched, matchObjects, type Pair } from './match.ts';
 import { fullName, type Mask, type Objects, withoutPublic } from './names.ts';
-import { type Finding, foldIntoParents, isShared } from './partitions.ts';
+import { type Finding, foldIntoParents } from './partitions.ts';
 import { toolObjects } from './tool-objects.ts';
 
 interface Comparison extends Matched {
@@ -35,8 +35,9 @@ function findingOf(pair: Pair, what: Change, { was, now, partners, rows, mask }:
   const [table] = lineage;
   if (!table) return { change };
   const old = pair.now ? partners.get(table) : table;
-  // A partitioned table's rows come from the partitions that share the change.
-  const own = old && (table.storage === 0 ? (isShared(change) ? 0 : undefined) : rows.get(old.id));
+  const stored = old && (table.storage === 0 ? 0 : rows.get(old.id));
+  // An empty parent can change alone, as by a rename, while its partitions have rows.
+  const own = stored === 0 && !isLoss(change) && change.is !== 'rewritten' ? undefined : stored;
   return { change, place: { lineage, column: object === table ? undefined : object.name, rows: own } };
 }
 

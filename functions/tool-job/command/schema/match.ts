@@ -38,7 +38,7 @@ export function matchObjects(before: Before, after: After): Matched {
     const within = objects.get(object.within);
     // Its table may have been renamed.
     const place = within && (partners.has(within) ? within.id : fullName(within, objects, String));
-    return JSON.stringify([object.kind, place, object.name]);
+    return JSON.stringify([object.kind, place, object.name, object.kind === 'function' && object.arguments]);
   }
   const added = new Map(unmatched(after.objects).map((object) => [keyOf(object, now), object]));
   const dropped = unmatched(before.objects).map((object) => [keyOf(object, was), object] as const);

@@ -12,7 +12,8 @@ export const withoutPublic = (types: string): string => types.replace(/(^|\(|, )
 
 /** As in `billing.invoices.total`. Masks each part first, because quoting would hide a secret from the mask. */
 export function fullName(object: CatalogObject, objects: Objects, mask: Mask): string {
-  const own = object.kind === 'function' ? withoutPublic(mask(object.name)) : quoted(mask(object.name));
+  const signature = object.kind === 'function' ? `(${withoutPublic(mask(object.arguments))})` : '';
+  const own = `${quoted(mask(object.name))}${signature}`;
   const within = objects.get(object.within);
   if (!within || (within.kind === 'schema' && within.name === 'public')) return own;
   return `${fullName(within, objects, mask)}.${own}`;

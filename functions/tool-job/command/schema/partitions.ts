@@ -19,7 +19,7 @@ interface Place {
 }
 
 /** A table's name and its other settings are its own. */
-export const isShared = ({ kind, is }: SchemaChange): boolean =>
+const isShared = ({ kind, is }: SchemaChange): boolean =>
   kind === 'column' || (is !== 'renamed' && is !== 'altered');
 
 const keyOf = (change: SchemaChange, { column }: Place, table: Table): string =>

@@ -1,5 +1,6 @@
 /** Reads the catalog before and after a command. Nothing here throws, and no connection is open while the command runs. */
 
+import { orUndefined } from '../../../../shared/errors/error.ts';
 import type { SourceTree } from '../../../../shared/iac/checkout/tree.ts';
 import type { CommandWork } from '../../../../shared/model/iac/command-work.ts';
 import type { SchemaChange, SchemaRecord, UnreadSchema } from '../../../../shared/model/schema/difference.ts';
@@ -29,9 +30,8 @@ const unread = (why: string): UnreadSchema => ({ is: 'unread', why });
 
 export async function watchSchema(job: Job, tree: SourceTree): Promise<ReadDifference> {
   const { work } = job;
-  const urls = databaseUrls(work);
-  const isWatched = work.migrations || work.connectsTo || (urls.length > 0 && runsSchemaTool(work, tree));
-  if (!isWatched || (urls.length === 0 && hasOtherDatabase(work))) return async () => ({});
+  const urls = orUndefined(() => watchedUrls(work, tree));
+  if (!urls) return async () => ({});
   const watched = await readStart(job, urls);
   return async (end, durationMs) => {
     if (end.end === 'missing') return {};
@@ -45,6 +45,13 @@ export async function watchSchema(job: Job, tree: SourceTree): Promise<ReadDiffe
           : await readEnd(job, watched, durationMs);
     return work.migrations || (schema.is === 'read' && schema.changes.length > 0) ? { schema } : {};
   };
+}
+
+/** Undefined if the line has nothing to do with a schema in PostgreSQL. */
+function watchedUrls(work: CommandWork, tree: SourceTree): NamedUrl[] | undefined {
+  const urls = databaseUrls(work);
+  if (urls.length === 0) return work.migrations && !hasOtherDatabase(work) ? [] : undefined;
+  return work.migrations || work.connectsTo || runsSchemaTool(work, tree) ? urls : undefined;
 }
 
 /** Most jobs need neither the driver nor TLS. */

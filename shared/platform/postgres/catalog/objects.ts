@@ -48,11 +48,19 @@ export interface Column extends Described {
   readonly default: string | null;
 }
 
-export type CatalogObject = Table | Column | (Described & { readonly kind: Exclude<ObjectKind, 'table' | 'column'> });
+interface Routine extends Described {
+  readonly kind: 'function';
+  /** Their types, which tell it from others of its name. */
+  readonly arguments: string;
+}
 
-/** A stored expression has the positions of its tokens and the lengths of its columns, which are no part of its meaning. */
+type OtherKind = Exclude<ObjectKind, 'table' | 'column' | 'function'>;
+
+export type CatalogObject = Table | Column | Routine | (Described & { readonly kind: OtherKind });
+
+/** A stored expression also says where its tokens stood, how long its columns are, and which casts were written out. */
 const hash = (value: string): string =>
-  String.raw`hashtextextended(regexp_replace((${value})::text, ':(\w*location|stmt_len|\w*list_(start|end)|vartypmod) -?\d+', '', 'g'), 0)::text`;
+  String.raw`hashtextextended(regexp_replace((${value})::text, ':(\w*location|stmt_len|\w*list_(start|end)|vartypmod|\w+format) -?\d+', '', 'g'), 0)::text`;
 
 /** Covers the columns of every version of PostgreSQL. */
 const rowWithout = (row: string, columns: string): string => `to_jsonb(${row}) - '{oid,${columns}}'::text[]`;
@@ -86,11 +94,17 @@ const columns = `
   WHERE relkind IN ('r', 'p') AND relnamespace IN ${ownSchemas} AND attnum > 0 AND NOT attisdropped
   ORDER BY attrelid, attnum`;
 
+const functions = `
+  SELECT 'function' AS kind, 'function ' || oid AS id, proname AS name, 'schema ' || pronamespace AS within, NULL AS owner,
+    false AS "isImplied", ${hash(rowWithout('p', 'proname,pronamespace,proowner,proacl'))} AS definition,
+    oidvectortypes(proargtypes) AS arguments
+  FROM pg_proc p WHERE pronamespace IN ${ownSchemas} AND NOT ${isPart('pg_proc', 'oid')}`;
+
 const attributesOf = (relation: string): string =>
   `ARRAY(SELECT ROW(attname, atttypid, atttypmod) FROM pg_attribute WHERE attrelid = ${relation} AND attnum > 0 ORDER BY attnum)`;
 
 /** Each selects an id, a name, `within`, `owner`, `isImplied` and a definition. */
-const otherKinds: Readonly<Record<Exclude<ObjectKind, 'table' | 'column'>, string>> = {
+const otherKinds: Readonly<Record<OtherKind, string>> = {
   schema: `
     SELECT 'schema ' || oid, nspname, NULL, NULL, ${isPart('pg_namespace', 'oid')}, NULL
     FROM pg_namespace WHERE oid IN ${ownSchemas}`,
@@ -124,10 +138,6 @@ const otherKinds: Readonly<Record<Exclude<ObjectKind, 'table' | 'column'>, strin
       ROW(typtype, typbasetype, typtypmod, typnotnull, typdefaultbin, ${attributesOf('typrelid')},
         ARRAY(SELECT enumlabel FROM pg_enum WHERE enumtypid = t.oid ORDER BY enumsortorder))
     FROM pg_type t WHERE typnamespace IN ${ownSchemas} AND NOT ${isPart('pg_type', 't.oid')}`,
-  function: `
-    SELECT 'function ' || oid, proname || '(' || oidvectortypes(proargtypes) || ')', 'schema ' || pronamespace, NULL, false,
-      ${rowWithout('p', 'proname,pronamespace,proowner,proacl')}
-    FROM pg_proc p WHERE pronamespace IN ${ownSchemas} AND NOT ${isPart('pg_proc', 'oid')}`,
   trigger: `
     SELECT 'trigger ' || oid, tgname, 'class ' || tgrelid, 'class ' || tgrelid, tgparentid <> 0,
       ${rowWithout('t', 'tgname,tgconstraint')}
@@ -148,6 +158,8 @@ const others = Object.entries(otherKinds).map(
 
 /** The session's `search_path` must be `pg_catalog`, so that every other name comes with its schema. */
 export async function readObjects(client: Client): Promise<CatalogObject[]> {
-  const select = async (sql: string): Promise<CatalogObject[]> => (await client.query<CatalogObject>(sql)).rows;
-  return [await select(tables), await select(columns), await select(others.join(' UNION ALL '))].flat();
+  const found: CatalogObject[][] = [];
+  for (const select of [tables, columns, functions, others.join(' UNION ALL ')])
+    found.push((await client.query<CatalogObject>(select)).rows);
+  return found.flat();
 }

@@ -126,6 +126,14 @@ that a run makes one after another, in simulated time:
 
 ${figures(record.rows, /20 ms per store request/)}
 
+## Schema difference
+
+${comparison(record.rows, 'schema difference', '1,000 tables')}
+
+The time that a job adds to a migration: both [snapshots](../../reference/schema-changes.md#the-schema-difference), each with its login, and their comparison. Times are medians of five runs against
+PostgreSQL on loopback, alternating with \`pg_dump --schema-only\` of the same database. Each table has ten columns, two indexes, a sequence, a check and 20 rows.
+The migration drops a column and creates a table. Without statistics, the job counts the rows of every table.
+
 ## Wide stacks
 
 ${figures(record.rows, /^stacks: /)}
@@ -176,6 +184,7 @@ and ${dollars(prices.gigabyteSecond)} per GB-second. Excluded: storage, CloudWat
 | \`--only helm\` | Helm releases, in about three minutes. Needs the tools of \`.ci/tools\` on the \`PATH\`. |
 | \`--only terraform --only start-up --only scale\` | The CLI, in about three minutes. Needs \`terraform\`, and Linux for memory. |
 | \`--only postgres\` | State in PostgreSQL, in about a minute. Needs \`postgres\`. |
+| \`--only schema\` | The schema difference, in about a minute. Needs \`postgres\`. |
 | \`--only terraform --checkout <folder> --runs 1\` | The CLI of another checkout, once |
 | \`--check\` | Counts and simulated time; fails on a missed budget |
 | \`--write\` | Everything, or the parts named with \`--only\`, and updates this page |
