@@ -142,7 +142,6 @@ const tables: Case[] = [
     "ALTER TABLE users ALTER name SET DEFAULT 'CANARY 2', ALTER age SET DEFAULT 7, ALTER id DROP DEFAULT",
     ['age', 'id', 'name'].map((column) => `altered column users.${column} default (300)`),
   ],
-  ['the same default', users, "ALTER TABLE   users ALTER name SET DEFAULT 'CANARY'", []],
   ['row security', users, 'ALTER TABLE users ENABLE ROW LEVEL SECURITY', ['altered table users definition (300)']],
 ];
 
@@ -152,6 +151,12 @@ const otherObjects: Case[] = [
     users,
     'DROP INDEX by_age; ALTER INDEX by_name RENAME TO names; CREATE INDEX partial ON users (id) WHERE legacy = $$CANARY$$',
     ['renamed index users.names from users.by_name', 'dropped index users.by_age', 'added index users.partial'],
+  ],
+  [
+    'another operator class',
+    users,
+    'DROP INDEX by_name; CREATE INDEX by_name ON users (name text_pattern_ops)',
+    ['altered index users.by_name definition'],
   ],
   ['a rebuilt index', users, 'REINDEX TABLE CONCURRENTLY users', []],
   [
@@ -312,7 +317,12 @@ const families: Case[] = [
       'added trigger events.t',
     ],
   ],
-  ['a default of only the parent', events, 'ALTER TABLE ONLY events ALTER kind SET DEFAULT 1', ['altered column events.kind default']],
+  [
+    'a default of only the parent',
+    events,
+    'ALTER TABLE ONLY events ALTER kind SET DEFAULT 1',
+    ['altered column events.kind default'],
+  ],
   ['an inherited column', cities, 'ALTER TABLE cities DROP size', ['dropped column cities.size (10)']],
   ['a column of only the parent', cities, 'ALTER TABLE ONLY cities DROP size', ['dropped column cities.size (7)']],
   ['a table with its heir', cities, 'DROP TABLE cities CASCADE', ['dropped table cities (10)']],

@@ -19,8 +19,7 @@ interface Place {
 }
 
 /** A table's name and its other settings are its own. */
-const isShared = ({ kind, is }: SchemaChange): boolean =>
-  kind === 'column' || (is !== 'renamed' && is !== 'altered');
+const isShared = ({ kind, is }: SchemaChange): boolean => kind === 'column' || (is !== 'renamed' && is !== 'altered');
 
 const keyOf = (change: SchemaChange, { column }: Place, table: Table): string =>
   JSON.stringify([table.id, column, change.is, change.is === 'altered' && change.how]);

@@ -58,12 +58,14 @@ type OtherKind = Exclude<ObjectKind, 'table' | 'column' | 'function'>;
 
 export type CatalogObject = Table | Column | Routine | (Described & { readonly kind: OtherKind });
 
+const hash = (value: string): string => `hashtextextended((${value})::text, 0)::text`;
+
 /** A stored expression also says where its tokens stood, how long its columns are, and which casts were written out. */
-const hash = (value: string): string =>
-  String.raw`hashtextextended(regexp_replace((${value})::text, ':(\w*location|stmt_len|\w*list_(start|end)|vartypmod|\w+format) -?\d+', '', 'g'), 0)::text`;
+const meaningOf = (expression: string): string =>
+  `regexp_replace((${expression})::text COLLATE "C", ':(?:(?:stmt_)?location|stmt_len|(?:rexpr_)?list_(?:start|end)|vartypmod|(?:func|relabel|coerce|coercion)format) -?[0-9]+', '', 'g')`;
 
 /** Covers the columns of every version of PostgreSQL. */
-const rowWithout = (row: string, columns: string): string => `to_jsonb(${row}) - '{oid,${columns}}'::text[]`;
+const rowWithout = (row: string, columns: string): string => meaningOf(`to_jsonb(${row}) - '{oid,${columns}}'::text[]`);
 
 /** Leaves out temporary tables too. */
 const ownSchemas = `(SELECT oid FROM pg_namespace WHERE nspname !~ '^pg_' AND nspname <> 'information_schema')`;
@@ -91,8 +93,7 @@ const columns = `
     format_type(atttypid, atttypmod) AS type, atttypid || '.' || atttypmod AS "typeId", attnotnull AS "isRequired",
     ${hash('adbin')} AS default
   FROM pg_attribute JOIN pg_class c ON c.oid = attrelid LEFT JOIN pg_attrdef ON (adrelid, adnum) = (attrelid, attnum)
-  WHERE relkind IN ('r', 'p') AND relnamespace IN ${ownSchemas} AND attnum > 0 AND NOT attisdropped
-  ORDER BY attrelid, attnum`;
+  WHERE relkind IN ('r', 'p') AND relnamespace IN ${ownSchemas} AND attnum > 0 AND NOT attisdropped`;
 
 const functions = `
   SELECT 'function' AS kind, 'function ' || oid AS id, proname AS name, 'schema ' || pronamespace AS within, NULL AS owner,
@@ -111,19 +112,19 @@ const otherKinds: Readonly<Record<OtherKind, string>> = {
   // A column's new type brings its own default operator class.
   index: `
     SELECT 'class ' || c.oid, relname, 'class ' || indrelid, 'class ' || indrelid, relispartition OR ${isPart('pg_class', 'c.oid')},
-      ROW(relam, reloptions, indkey, indnkeyatts, indoption, indisunique, indisvalid, indexprs, indpred,
-        ARRAY(SELECT oid FROM pg_opclass WHERE oid = ANY(indclass) AND NOT opcdefault ORDER BY oid))
+      ROW(relam, reloptions, indkey, indnkeyatts, indoption, indisunique, indisvalid, ${meaningOf('indexprs')}, ${meaningOf('indpred')},
+        CASE WHEN indclass::oid[] && ARRAY(SELECT oid FROM pg_opclass WHERE NOT opcdefault) THEN indclass END)
     FROM pg_index JOIN pg_class c ON c.oid = indexrelid WHERE relnamespace IN ${ownSchemas}`,
   // NOT NULL counts as a part of its column, and a constraint trigger as a trigger.
   constraint: `
     SELECT 'constraint ' || c.oid, conname, owner, owner, conparentid <> 0 OR NOT conislocal,
-      ROW(contype, conkey, confrelid, confkey, confupdtype, confdeltype, confmatchtype, condeferrable, condeferred, convalidated, conexclop, conbin)
+      ROW(contype, conkey, confrelid, confkey, confupdtype, confdeltype, confmatchtype, condeferrable, condeferred, convalidated, conexclop, ${meaningOf('conbin')})
     FROM pg_constraint c, LATERAL (SELECT CASE conrelid WHEN 0 THEN 'type ' || contypid ELSE 'class ' || conrelid END) o(owner)
     WHERE contype NOT IN ('n', 't') AND connamespace IN ${ownSchemas}`,
   // Like a view, a foreign table has no rows of its own to lose.
   view: `
     SELECT 'class ' || c.oid, relname, 'schema ' || relnamespace, NULL, ${isPart('pg_class', 'c.oid')},
-      ROW(relkind, reloptions, ${attributesOf('c.oid')}, replace(ev_action::text, ':relid ' || c.oid, ''))
+      ROW(relkind, reloptions, ${attributesOf('c.oid')}, replace(${meaningOf('ev_action')}, ':relid ' || c.oid, ''))
     FROM pg_class c LEFT JOIN pg_rewrite ON ev_class = c.oid AND rulename = '_RETURN'
     WHERE relkind IN ('v', 'm', 'f') AND relnamespace IN ${ownSchemas}`,
   sequence: `
@@ -135,7 +136,7 @@ const otherKinds: Readonly<Record<OtherKind, string>> = {
   // Every table has a row type, and every type an array type.
   type: `
     SELECT 'type ' || t.oid, typname, 'schema ' || typnamespace, NULL, false,
-      ROW(typtype, typbasetype, typtypmod, typnotnull, typdefaultbin, ${attributesOf('typrelid')},
+      ROW(typtype, typbasetype, typtypmod, typnotnull, ${meaningOf('typdefaultbin')}, ${attributesOf('typrelid')},
         ARRAY(SELECT enumlabel FROM pg_enum WHERE enumtypid = t.oid ORDER BY enumsortorder))
     FROM pg_type t WHERE typnamespace IN ${ownSchemas} AND NOT ${isPart('pg_type', 't.oid')}`,
   trigger: `

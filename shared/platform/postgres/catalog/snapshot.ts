@@ -24,7 +24,7 @@ export interface Before extends Snapshot {
 export interface After extends Snapshot {
   /** The ids of the tables that have a new file without rows. */
   readonly empty: ReadonlySet<string>;
-  /** The SQL names of the tables in which tools record their migrations. */
+  /** The SQL names of the new tables in which tools record their migrations. */
   readonly history: ReadonlySet<string>;
 }
 
@@ -89,8 +89,8 @@ export async function readAfter(address: PostgresAddress, ending: AbortSignal, b
     const tables = storedTables(objects);
     const replaced = tables.filter(({ id, storage }) => files.has(id) && files.get(id) !== storage);
     const empty = (await readSizes(client, replaced)).filter(({ pages }) => pages === 0).map(({ table }) => table.id);
-    const hasNewTable = database !== before.database || tables.some(({ id }) => !files.has(id));
-    const history = hasNewTable ? [...(await findTables(client)).values()].flat() : [];
+    const added = tables.filter(({ id }) => database !== before.database || !files.has(id)).map(({ oid }) => oid);
+    const history = added.length > 0 ? [...(await findTables(client, added)).values()].flat() : [];
     return { database, identity, objects, empty: new Set(empty), history: new Set(history) };
   });
   return found ?? { ...missingDatabase, empty: new Set(), history: new Set() };
