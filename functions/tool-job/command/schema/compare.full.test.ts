@@ -330,6 +330,7 @@ const families: Case[] = [
 
 const fill = (rows: number): string => `INSERT INTO t SELECT id, md5(id::text) FROM generate_series(1, ${rows}) id`;
 const table = 'CREATE TABLE t (id integer, text text)';
+const roles = `SET password_encryption = 'scram-sha-256'; CREATE ROLE owner LOGIN PASSWORD 'pw'; CREATE ROLE guest LOGIN PASSWORD 'pw'`;
 
 describe.skipIf(lacksPostgres('the comparison of catalogs'))('the catalog', () => {
   let servers: Servers;
@@ -337,7 +338,7 @@ describe.skipIf(lacksPostgres('the comparison of catalogs'))('the catalog', () =
   beforeAll(() => {
     servers = openServers();
     servers.start('main');
-    servers.execute('main', 'postgres', "CREATE ROLE owner LOGIN PASSWORD 'pw'; CREATE ROLE guest LOGIN PASSWORD 'pw'");
+    servers.execute('main', 'postgres', roles);
   });
   afterAll(() => servers.close());
 
