@@ -47,7 +47,7 @@ test('a server that is down does not fail the job, and is reported only with `mi
 test.each([
   ['mysql://app@127.0.0.1/shop', undefined],
   ['file:./dev.db', undefined],
-  ['', expect.stringMatching(/^`env` has no PostgreSQL URL.*`connects_to`$/)],
+  ['', expect.stringMatching(/only PostgreSQL, and `env` has no such URL.*`connects_to`$/)],
 ])('a line with the URL "%s" is told of a missing URL only if it may use PostgreSQL', async (URL, why) => {
   expect(spelled(await runMigration({ command: { text: 'true', environment: { URL } } }))).toEqual(why);
 });

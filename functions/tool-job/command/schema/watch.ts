@@ -28,6 +28,10 @@ const timeoutMs = 10_000;
 
 const unread = (why: string): UnreadSchema => ({ is: 'unread', why });
 
+const withoutUrl = unread(
+  'Lockkeeper reads only PostgreSQL, and `env` has no such URL; if it has the parts of one, name the host’s variable in `connects_to`',
+);
+
 export async function watchSchema(job: Job, tree: SourceTree): Promise<ReadDifference> {
   const { work } = job;
   const urls = orUndefined(() => watchedUrls(work, tree));
@@ -60,8 +64,7 @@ const loadDriver = () =>
 
 /** One snapshot for each database. A URL that cannot be read may lead to the one that matters, so it spoils the rest. */
 async function readStart(job: Job, urls: readonly NamedUrl[]): Promise<Watched[] | UnreadSchema> {
-  if (urls.length === 0)
-    return unread('`env` has no PostgreSQL URL; if it has the parts of one, name the host’s variable in `connects_to`');
+  if (urls.length === 0) return withoutUrl;
   const signal = AbortSignal.any([job.ending, AbortSignal.timeout(timeoutMs)]);
   const watched: Watched[] = [];
   for (const { variable, url } of urls) {
