@@ -13,7 +13,14 @@ const migrate = {
   migrations: ['sql'],
   env: { DATABASE_URL: { secret: 'env://DATABASE_URL' } },
 };
-const step = { id: 'check', adapter: 'manual', op: 'step', environments: ['production'], title: 'Check', instructions: 'Look.' };
+const step = {
+  id: 'check',
+  adapter: 'manual',
+  op: 'step',
+  environments: ['production'],
+  title: 'Check',
+  instructions: 'Look.',
+};
 const planOf = (...changes: object[]): string => JSON.stringify({ version: 1, changes });
 
 test.skipIf(lacksPostgres('schema differences in receipts')).each(Object.keys(ways) as (keyof typeof ways)[])(
