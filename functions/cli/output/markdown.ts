@@ -10,9 +10,9 @@ import { count } from '../../../shared/render/text/labels.ts';
 import { type Block, shorten } from '../../../shared/render/text/shorten.ts';
 import { readerOf } from '../../queries/reader.ts';
 import { type CommandResult, plainScreen } from '../../queries/result.ts';
-import { hostFilesUrl } from '../checkout/git/ci-variables.ts';
 import type { Context } from '../model/context.ts';
 import type { Invocation } from '../model/input.ts';
+import { filesUrlOf } from './files-url.ts';
 
 type Job = Pick<Context, 'redactor' | 'environment'>;
 
@@ -54,7 +54,7 @@ function runMarkdown(
     ...(input.sim ? ['Simulated: no real provider was called.'] : []),
   ];
   const options = { longest, note: notes.join('\n\n') } as const;
-  const filesUrl = hostFilesUrl(environment, report.repository.name, report.commit);
+  const filesUrl = filesUrlOf(environment, report);
   return renderComment({ ...report, reader, filesUrl }, options).body;
 }
 

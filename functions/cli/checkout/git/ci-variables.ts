@@ -100,21 +100,12 @@ export const ciActor = (environment: Environment): string | undefined =>
     .map((name) => environment[name]?.trim())
     .find(Boolean);
 
-const jobRepository = (environment: Environment): (string | undefined)[] =>
-  environment['GITLAB_CI'] === 'true'
-    ? [environment['CI_SERVER_URL'], environment['CI_PROJECT_PATH'], environment['CI_PROJECT_ID']]
-    : [environment['GITHUB_SERVER_URL'], environment['GITHUB_REPOSITORY'], environment['GITHUB_REPOSITORY_ID']];
-
-/** The address of a commit's files at the job's host. Undefined outside CI, and for a repository of another name. */
-export function hostFilesUrl(environment: Environment, name: string, commit: string): string | undefined {
-  const [server, path] = jobRepository(environment);
-  if (!server || !path?.toLowerCase().endsWith(`/${name.toLowerCase()}`)) return undefined;
-  return URL.parse(`${server}/${path}/${environment['GITLAB_CI'] === 'true' ? '-/' : ''}blob/${commit}`)?.href;
-}
-
 /** The host's name and its id for the job's repository. Undefined if the job has checked out another repository. */
 export function hostRepositoryId(environment: Environment, remote: string | undefined): string | undefined {
-  const [server, path, id] = jobRepository(environment);
+  const [server, path, id] =
+    environment['GITLAB_CI'] === 'true'
+      ? [environment['CI_SERVER_URL'], environment['CI_PROJECT_PATH'], environment['CI_PROJECT_ID']]
+      : [environment['GITHUB_SERVER_URL'], environment['GITHUB_REPOSITORY'], environment['GITHUB_REPOSITORY_ID']];
   const host = URL.parse(server ?? '')?.hostname;
   const isOwn = path && hostedAddress(remote ?? '')?.endsWith(`/${path.toLowerCase()}`);
   return host && id && isOwn ? `${host}/${id}` : undefined;
