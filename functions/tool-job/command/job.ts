@@ -9,6 +9,7 @@ import { endText, runStep, wasKilled } from '../process/run-step.ts';
 import { isSuccess, type RunTool, type ToolExit } from '../process/run-tool.ts';
 import { runtimeWarnings } from '../toolchain/runtime-warnings.ts';
 import { emptyRegistryVariables, openToolchain, type Toolchain } from '../toolchain/toolchain.ts';
+import { watchCause } from './cause/watch.ts';
 import { checkConnections } from './connections/check.ts';
 import { watchDatabase } from './history/watch.ts';
 import { declaredOutputs, outputFailure, readOutputsFile, withEarlierValues } from './outputs.ts';
@@ -36,15 +37,16 @@ export const commandJob: JobDriver<CommandWork> = {
 
     const file = join(job.folder, 'outputs');
     const connections = checkConnections(job.folder, work);
-    const environment = {
+    const cause = watchCause(job, tree, {
       ...emptyRegistryVariables(tree, setup),
       ...work.command.environment,
       ...connections.variables,
-    };
+    });
+    const { environment } = cause;
     const readDifference = await watchSchema(job, tree);
     const database = await watchDatabase(job, tree);
     const began = performance.now();
-    const end = await runStep(log, run, { ...work.command, environment }, { [outputVariable]: file });
+    const end = await runStep(cause.log, run, { ...work.command, environment }, { [outputVariable]: file });
     const durationMs = performance.now() - began;
     // A command that failed may still have printed a sensitive output.
     const written = readOutputsFile(file);
@@ -59,13 +61,17 @@ export const commandJob: JobDriver<CommandWork> = {
         : commandFailure(work.command, end, advice()));
     // `destroy` needs the id of whatever the command made before it failed.
     const isUnknown = written.fault !== undefined && Object.keys(outputs).length === 0;
-    if (failure)
+    if (failure) {
+      const failed = failure.cause === 'apply-failed' ? await database?.afterFailure() : undefined;
+      const hasOwnError = failure.cause === 'apply-failed' && !refusal && !isSuccess(end);
       throw new ToolFailed({
         ...failure,
         ...(!isUnknown && { outputs: withEarlierValues(outputs, written, log) }),
-        ...(failure.cause === 'apply-failed' && (await database?.afterFailure())),
+        ...failed,
+        ...(hasOwnError && (await cause.explain(failure.message, end, failed?.migrations))),
         ...(await readDifference(end, durationMs)),
       });
+    }
     return {
       did: 'applied',
       changes: [],

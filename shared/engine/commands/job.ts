@@ -169,7 +169,7 @@ async function describe(job: StackContext & LeasedLine, ran: Ended): Promise<End
     code: cause === 'source-unusable' ? 'SOURCE_UNUSABLE' : 'COMMAND_FAILED',
     message: ports.redactor.mask(message),
     ...advised(...(offer?.advice ?? ran.next ?? [])),
-    details: { cause },
+    details: { cause, ...definedFields({ postgres: ports.redactor.maskJson(failure?.postgres) }) },
   };
   return {
     outcome: reached === 'not-run' && record?.after?.crashed ? 'unknown' : reached,

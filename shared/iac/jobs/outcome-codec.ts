@@ -10,6 +10,7 @@ import { tryParseJson } from '../../json/json-value.ts';
 import { editKinds, editStatuses } from '../../model/iac/known-edit.ts';
 import { maxDigestsLength, maxParts, maxSampled } from '../../model/iac/state-facts.ts';
 import { type JobOutcome, type JobResult, type StackResult, toolWarnings } from '../../model/iac/tool-work.ts';
+import { maxCandidates, sqlstatePattern } from '../../model/schema/postgres-error.ts';
 import { maxAttributeDigests } from '../diff/attribute-digests.ts';
 import { schemaRecord } from './schema-codec.ts';
 
@@ -119,6 +120,17 @@ const plan = z.object({
   kept,
 });
 
+const postgresError = z.object({
+  sqlstate: z.string().regex(sqlstatePattern),
+  meaning: text,
+  isCause: z.boolean(),
+  file: text.optional(),
+  candidates: z.array(text).max(maxCandidates).optional(),
+  table: text.optional(),
+  column: text.optional(),
+  constraint: text.optional(),
+});
+
 const failure = z.object({
   did: z.literal('failed'),
   cause: z.enum([
@@ -174,6 +186,7 @@ const failure = z.object({
       recordedEarlier: z.array(text),
     })
     .optional(),
+  postgres: postgresError.optional(),
   schema: schemaRecord,
   planned: plan.optional(),
   drift: z.array(drift).optional(),

@@ -60,6 +60,7 @@ import {
 import { isoNow, isoTime } from '../../time/timestamps.ts';
 import { awaitLease } from '../control/run-lease.ts';
 import { recordStageResult } from '../promotion/record-result.ts';
+import { withoutDeletedData } from './deleted-data.ts';
 import { endRun, pauseRun } from './end-run.ts';
 import { bridgeNeeds, clearEmptyLines, markOrphans, resolveScopeIntents, settleNeeds } from './finalize-ledger.ts';
 import { withLiveCommits } from './live-commits.ts';
@@ -195,7 +196,7 @@ function buildFinalReport(
   const removed = lines.filter(({ result }) => result?.status === 'destroyed').map(({ spec }) => spec.id);
   const left = {
     notUndone: [
-      ...notUndone(run, meantToUndo(run, withoutUnbuilt(ledger, lines), lines)),
+      ...notUndone(run, meantToUndo(run, withoutUnbuilt(withoutDeletedData(ledger, lines), lines), lines)),
       ...leftByUndo(run, ledger),
       ...danglingValues(run, ledger, removed),
     ],

@@ -3,6 +3,7 @@ import type { Fingerprint } from '../../secrets/fingerprint.ts';
 import type { CloudIdentities } from '../config/cloud-access.ts';
 import type { Scalar } from '../config/plan.ts';
 import type { SchemaRecord } from '../schema/difference.ts';
+import type { PostgresError } from '../schema/postgres-error.ts';
 import type { ClusterWork, Hook, HookChange, KeptObject, TakenObject } from './cluster-work.ts';
 import type { KnownEdit } from './known-edit.ts';
 import type { AppliedValues, StateFacts } from './state-facts.ts';
@@ -293,6 +294,8 @@ export interface ToolFailure {
   readonly outputs?: Readonly<Record<string, StackOutput>>;
   /** For a command with `migrations`: how far each got. Absent if that is unknown. */
   readonly migrations?: FailedMigrations;
+  /** For a command: the database's error, which `message` words. */
+  readonly postgres?: PostgresError;
   /** For a command: what it did to its database. */
   readonly schema?: SchemaRecord;
   /** The plan, if planning finished before the failure. */

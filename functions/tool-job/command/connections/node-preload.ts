@@ -1,5 +1,6 @@
 /** Code that Node.js loads before the command's own. It uses only the syntax of Node.js 12. */
 import { shellQuote } from '../../../../shared/text/shell-quote.ts';
+import { nodeHookFile } from '../cause/hooks.ts';
 import { delegatedFile, reachedFile, refusal, refusedFile, serversFile, unusedFile } from './preload-files.ts';
 
 export const launcherFolder = 'bin';
@@ -21,6 +22,8 @@ exec node "$@"
 
 /** Works with any driver, by a socket's first message: its length, then SSLRequest's code or protocol version 3. */
 export const nodePreload = String.raw`
+// The launcher restores only this file.
+require('../${nodeHookFile}');
 const fs = require('fs');
 const processes = require('child_process');
 const { ChildProcess } = processes;

@@ -18,6 +18,7 @@ export interface MigrationTool {
   readonly table?: HistoryTable;
   readonly options?: OptionRules;
   readonly transactions?: TransactionRules;
+  readonly failure?: FailureForms | readonly FailureForms[];
   readonly inputs?: InputRules;
   readonly checks?: ToolChecks;
   readonly advice?: ToolAdvice;
@@ -110,6 +111,16 @@ interface TransactionRules {
   recordsFailure?(tree: SourceTree, file: RecordedMigration): boolean;
   /** The start of a table's name that the file leaves out. */
   tablePrefix?(file: Migration): string;
+}
+
+/** The fixed forms in which it prints a failure. `^` and `$` match at each line, and the last match's first group counts. */
+export interface FailureForms {
+  /** PostgreSQL's error code, for a tool whose driver the job cannot hook. */
+  readonly code?: RegExp;
+  /** Its exit status after that error, if not 1. */
+  readonly status?: number;
+  /** A part of the failed migration's path. If the pattern has a group `sql`, that must contain the failed statement. */
+  readonly file?: RegExp;
 }
 
 /** A commit's migrations, and those that its database has run. */

@@ -17,6 +17,7 @@ const blocks: FormatRule = {
 
 export const dbmate: MigrationTool = {
   program,
+  failure: { code: /^Error: .*pq: .* \((\w{5})\)$/, status: 2, file: /^Applying: (.+)$/ },
   files: {
     marked: { knownBy: 'digits', test: (path, text) => path.endsWith('.sql') && marker.test(text) },
     sectionMarker: (way) => String.raw`^-- ?migrate:${way}\b`,

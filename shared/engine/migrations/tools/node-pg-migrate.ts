@@ -63,6 +63,7 @@ export const isPgMigrateScript = (name: string, text: string): boolean => timedN
 
 export const nodePgMigrate: MigrationTool = {
   program: /\bnode-pg-migrate\b/,
+  failure: { file: /^### MIGRATION (.+) \(UP\) ###$(?<sql>(?:(?!^### MIGRATION|^Error executing:).*\n)*)/ },
   files: { runs: scriptFile, runsPlainSql: true, isScriptAmongSql: isPgMigrateScript, sectionMarker, upSection },
   order: { reorder: withEpochTimes, breaksTie, strictProgram: 'node-pg-migrate' },
   table: {

@@ -21,6 +21,12 @@ export const tableOfNames: HistoryTable = {
 
 export const otherTools: MigrationTool = {
   program: /\b(?:mikro-orm|yoyo)\b/,
+  failure: [
+    // golang-migrate with its pgx driver.
+    { code: /\(SQLSTATE (\w{5})\)\)$/ },
+    // psql with VERBOSITY=verbose. Without ON_ERROR_STOP it carries on, and has another status.
+    { code: /^(?:psql:.+:\d+: )?ERROR: {2}([0-9A-Z]{5}): /, status: 3, file: /^psql:(?:.*\/)?(.+):\d+: ERROR: / },
+  ],
   files: { sqlCompanion: /\byoyo\b/, sectionMarker: (way) => String.raw`^-- ?\+migrate ${way}\b` },
   table: tableOfNames,
   // Several tools and many package scripts have these names.
