@@ -141,4 +141,11 @@ export const nativeApps = {
     (sql) => `-- migrate:up\n${sql};\n-- migrate:down\n`,
   ),
   psql: app('for file in db/*; do psql "$DATABASE_URL" -v ON_ERROR_STOP=1 -f "$file"; done', numbered('.sql'), plain),
+  golangMigrate: app('migrate -path db -database "$DATABASE_URL" up', numbered('.up.sql'), plain),
+  // The closed port keeps its check for updates on this machine.
+  supabase: app(
+    'DO_NOT_TRACK=1 HTTPS_PROXY=http://127.0.0.1:9 supabase --workdir db migration up --yes --db-url "$DATABASE_URL"',
+    (name, number) => `db/supabase/migrations/000${number}_${name}.sql`,
+    plain,
+  ),
 } satisfies Record<string, App>;

@@ -16,7 +16,7 @@ import { type App, django, drizzle, nativeApps, nodeApps, pythonApps } from './t
 const npm = [
   ...['drizzle-kit@0.31.11', 'drizzle-orm@0.45.4', 'pg@8.23.1', 'postgres@4.4.0', '@neondatabase/serverless@1.2.2'],
   ...['knex@3.3.0', 'kysely@0.29.10', 'kysely-ctl@0.21.0', 'node-pg-migrate@9.0.1', 'typeorm@1.1.4', 'ws@8.23.4'],
-  ...['sequelize@6.37.8', 'sequelize-cli@6.6.5', 'dbmate@2.36.0'],
+  ...['sequelize@6.37.8', 'sequelize-cli@6.6.5', 'dbmate@2.36.0', 'supabase@3.6.0'],
 ];
 const pip = [
   ...['django==6.1.4', 'dj-database-url==3.2.0', 'alembic==1.21.0', 'sqlalchemy[asyncio]==2.1.11'],
@@ -37,7 +37,8 @@ mkdir pg; (cd pg; echo {} > package.json; npm install --no-audit --ignore-script
 cp -Rl pg postgres; rm -r postgres/node_modules/pg
 cp -Rl postgres neon; rm -r neon/node_modules/postgres
 python3 -m venv python; python/bin/pip install --no-compile '${pip.join("' '")}'
-GOBIN=$PWD/go go install ${goose}`;
+GOBIN=$PWD/go go install ${goose}
+GOBIN=$PWD/go go install -tags=postgres,pgx5 github.com/golang-migrate/migrate/v4/cmd/migrate@v4.20.1`;
 
 const around = (second: string): string[] => ['CREATE TABLE plants (name text)', second, 'DROP TABLE plants'];
 
@@ -62,10 +63,10 @@ describe.skipIf(lacksPostgres('the causes of failed migrations'))('a failed migr
   const runApp = async (app: App, sql: readonly string[], url?: string) =>
     run(app.files(sql), app.run, url ?? (await newDatabase(sim)));
 
-  const { psql, goose, dbmate } = nativeApps;
+  const { psql, golangMigrate, ...withCodes } = nativeApps;
   const verbosePsql = { ...psql, run: psql.run.replace('-v', '-v VERBOSITY=verbose -v') };
 
-  test.each(Object.entries({ drizzle, ...nodeApps, ...pythonApps, goose, dbmate, verbosePsql }))(
+  test.each(Object.entries({ drizzle, ...nodeApps, ...pythonApps, ...withCodes, verbosePsql }))(
     'has its code and file with %s',
     async (_, app) => {
       const { postgres, toolOutput } = await runApp(app, around(badCast));
@@ -84,8 +85,14 @@ describe.skipIf(lacksPostgres('the causes of failed migrations'))('a failed migr
     expect(await runApp(app, around(badNotNull), url)).toMatchObject({ did: 'applied' });
   });
 
-  test('says that psql gives no code', async () => {
-    const { message, postgres } = await runApp(psql, around(badCast));
+  test('has its code, but no file, with golang-migrate’s pgx driver', async () => {
+    const url = (await newDatabase(sim)).replace('postgresql:', 'pgx5:');
+    const { postgres } = await runApp(golangMigrate, around(badCast), url);
+    expect(postgres).toEqual({ sqlstate: '22P02', meaning: expect.any(String), isCause: true });
+  });
+
+  test.each(Object.entries({ psql, golangMigrate }))('says that %s gives no code', async (_, app) => {
+    const { message, postgres } = await runApp(app, around(badCast));
     expect([message, postgres]).toEqual([expect.stringContaining('gave no PostgreSQL error code'), undefined]);
   });
 
