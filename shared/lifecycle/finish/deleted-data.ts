@@ -10,9 +10,11 @@ export function withoutDeletedData(ledger: readonly LedgerLine[], lines: readonl
     const spec = lines.find((line) => line.spec.id === recorded.line)?.spec;
     const used = (spec && commandSettingsOf(spec)?.databases?.used) ?? [];
     const record = commandEntryIn(recorded)?.record;
-    // Only a line with `migrations` or `once` has addresses. One with `destroy` has made something else.
-    if (!record?.last?.addresses || hasDestroyCommand(record) || used.length === 0) return true;
-    const hasFurtherDatabase = new Set(record.last.addresses).size > used.length;
+    // Only a line with `migrations` or `once` has addresses.
+    const addresses = record?.last?.addresses ?? (spec?.params['connects_to'] ? [] : undefined);
+    // A line with `destroy` has made something else.
+    if (!record || !addresses || hasDestroyCommand(record) || used.length === 0) return true;
+    const hasFurtherDatabase = new Set(addresses).size > used.length;
     return hasFurtherDatabase || !used.every(isGone);
   });
 }

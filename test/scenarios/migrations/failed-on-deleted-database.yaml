@@ -11,14 +11,22 @@ plan:
     run: ./migrate
     env: { DATABASE_URL: { from: db.direct_connection_string } }
     migrations: [migrations]
+    depends_on: [first]
+  - id: first
+    adapter: command
+    op: run
+    run: ./first
+    env: { DATABASE_URL: { from: db.direct_connection_string } }
+    connects_to: DATABASE_URL
+    when_changed: []
 steps:
-  - jobs: [apply-failed]
+  - jobs: [succeeds, apply-failed]
   - open: feat
     files: { migrations/001_a.sql: broken }
     expect: { status: failed, lines: { db: rolled_back, migrate: failed }, notUndone: [], comment: ["!Not undone"] }
   - push: true
     files: { migrations/001_a.sql: one }
-    expect: { status: complete, ran: ["*"] }
+    expect: { status: complete, ran: ["*", "*"] }
   # This database stays, and so does whatever the command did to it.
   - jobs: [apply-failed]
   - push: true

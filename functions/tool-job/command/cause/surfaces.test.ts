@@ -118,6 +118,12 @@ test.each([
   expect(message).toContain(expected);
 });
 
+test('a line with only `connects_to` has its file found in the checkout', async () => {
+  const line = { migrations: undefined, connectsTo: ['URL'] };
+  const outcome = await migrate(files, 'node migrate.cjs', { URL: await refusingServer() }, line);
+  expect(outcome.postgres).toEqual(postgres);
+});
+
 test('a line without `migrations` or `connects_to` gets no hook', async () => {
   const text = 'echo "[$NODE_OPTIONS$PYTHONPATH$RUBYOPT]"; false';
   const { message, toolOutput } = await migrate({}, text, {}, { migrations: undefined });

@@ -143,7 +143,7 @@ describe.skipIf(lacksPostgres('the causes of failed migrations'))('a failed migr
 
   test.each(Object.entries({ drizzle, django }))('explains tables without a history to %s', async (_, app) => {
     const { message } = await runApp(app, ['CREATE TABLE users (email text)', 'SELECT 2', 'SELECT 3']);
-    expect(message).toMatch(/0001_first.\w+: 42P07, a table or index already exists. The tool’s table lists none/);
+    expect(message).toMatch(/0001_first.\w+: 42P07, a table or index already exists. The tool found no migration recorded/);
   });
 
   test('reports no name that RAISE took from a row [SEC-1100]', async () => {

@@ -2,6 +2,7 @@
 import { realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import { calledCommands } from '../../../../shared/engine/migrations/guesses/index.ts';
+import { listMigrations } from '../../../../shared/engine/migrations/listing/list.ts';
 import { contentOf, fileOf } from '../../../../shared/engine/migrations/model/migration.ts';
 import { isDefinite } from '../../../../shared/engine/migrations/model/record.ts';
 import type { SourceTree } from '../../../../shared/iac/checkout/tree.ts';
@@ -74,7 +75,8 @@ interface Ending {
 function explainError(job: Job, tree: SourceTree, error: SeenError, { output, failed, isLastStep }: Ending): Explained {
   const { sqlstate, isRaised } = error;
   const atLogin = error.atLogin ?? isLoginError(sqlstate);
-  const all = migrationsOf(job.work, tree);
+  // `init` writes no `migrations` until the repository has one.
+  const all = job.work.migrations ? migrationsOf(job.work, tree) : listMigrations(tree, tree.files.keys());
   const recorded = new Set(failed?.recorded);
   const pending = atLogin ? [] : all.filter((file) => isDefinite(file) && !recorded.has(fileOf(file)));
   const located = locate(tree, pending, { ...error, output, source: realpathSync(job.source) });
@@ -94,7 +96,8 @@ function explainError(job: Job, tree: SourceTree, error: SeenError, { output, fa
     ...(candidates.length > 0 && { candidates: candidates.slice(0, maxCandidates) }),
   };
   const described = describeError(postgres, atLogin ? 'login' : 'statement', candidates);
-  const lacksHistory = isCause && isDuplicateObject(sqlstate) && failed?.recorded.length === 0;
+  const isFirst = failed ? recorded.size === 0 : located.some((path) => path === pending.map(fileOf)[0]);
+  const lacksHistory = isCause && isDuplicateObject(sqlstate) && isFirst;
   return { postgres, message: lacksHistory ? `${described} ${missingHistory}` : described };
 }
 

@@ -6,7 +6,7 @@ export const hiddenCode =
   'The tool gave no PostgreSQL error code. If the database refused a statement, look in the command’s output, or else in the server’s log.';
 
 export const missingHistory =
-  'The tool’s table lists none of the migrations. If the schema was made without them, record those that it already has as applied' +
+  'The tool found no migration recorded. If the schema was made without them, record those that it has as applied' +
   ' (for a preview, in its parent), or start from an empty database.';
 
 /** What PostgreSQL refused: a statement, the command's connection, or the job's own. */
