@@ -2,7 +2,7 @@
 import { reportFile } from './report.ts';
 
 /** libpq reads its sockets outside Python, so this reads the exception that ends the process. */
-export const pythonHook = String.raw`
+export const pythonHook = `
 import atexit, os, sys
 
 folder = os.path.dirname(__file__)

@@ -123,7 +123,9 @@ describe.skipIf(lacksPostgres('the causes of failed migrations'))('a failed migr
     const { port, authority } = await openTlsFront(() => url.searchParams.get('host') ?? '');
     const files = { ...drizzle.files(around(badCast)), 'trusted.pem': authority };
     const secure = `postgresql://${url.username}:${url.password}@localhost:${port}${url.pathname}?sslmode=require`;
-    const { postgres, toolOutput } = await run(files, `NODE_EXTRA_CA_CERTS=trusted.pem ${drizzle.run}`, secure, { driver });
+    const { postgres, toolOutput } = await run(files, `NODE_EXTRA_CA_CERTS=trusted.pem ${drizzle.run}`, secure, {
+      driver,
+    });
     expect(postgres, toolOutput).toMatchObject({ sqlstate: '22P02', file: drizzle.second });
   });
 
@@ -143,7 +145,9 @@ describe.skipIf(lacksPostgres('the causes of failed migrations'))('a failed migr
 
   test.each(Object.entries({ drizzle, django }))('explains tables without a history to %s', async (_, app) => {
     const { message } = await runApp(app, ['CREATE TABLE users (email text)', 'SELECT 2', 'SELECT 3']);
-    expect(message).toMatch(/0001_first.\w+: 42P07, a table or index already exists. The tool found no migration recorded/);
+    expect(message).toMatch(
+      /0001_first.\w+: 42P07, a table or index already exists. The tool found no migration recorded/,
+    );
   });
 
   test('reports no name that RAISE took from a row [SEC-1100]', async () => {
