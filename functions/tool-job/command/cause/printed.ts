@@ -12,8 +12,9 @@ const lastMatch = (output: string, form: RegExp | undefined): RegExpExecArray | 
 /** The last error code in the output of a tool that cannot be hooked. */
 export function printedReport(output: string): Report | undefined {
   const found = allForms.flatMap(({ code, status = 1 }) => {
-    const { 1: sqlstate = '', index = 0 } = lastMatch(output, code) ?? {};
-    return sqlstatePattern.test(sqlstate) ? { sqlstate, status, index } : [];
+    const match = lastMatch(output, code);
+    const sqlstate = match?.[1] ?? '';
+    return match && sqlstatePattern.test(sqlstate) ? { sqlstate, status, index: match.index } : [];
   });
   const last = found.toSorted((a, b) => a.index - b.index).at(-1);
   return last && { status: last.status, error: { sqlstate: last.sqlstate, isRaised: true } };
