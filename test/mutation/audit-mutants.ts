@@ -1,4 +1,4 @@
-import { setValue, skip } from './edits.ts';
+import { replace, setValue, skip } from './edits.ts';
 
 /** Removed safeguards of the audit trail and the bus events. */
 export const auditMutants = [
@@ -6,4 +6,9 @@ export const auditMutants = [
   { name: 'a rejected release leaves no record', edits: [skip('audit.record-ending')], breaks: 'P5', test: 'SEC-373' },
   { name: 'an export with a damaged record succeeds', edits: [skip('audit.report-damage')], test: 'MUT-372' },
   { name: 'an event that the bus refuses is lost', edits: [skip('audit.keep-event')], breaks: 'P12', test: 'MUT-373' },
+  {
+    name: 'a receipt has any name from a failed migration’s error',
+    edits: [replace('command.cause-names', 'all.some($_)', 'true')],
+    test: 'MUT-1100',
+  },
 ];

@@ -10,8 +10,9 @@ export async function runWithServers(text: CommandText, variables: Record<string
   const reached = new Set<string>();
   async function listen(name: string): Promise<string> {
     const server = createServer((socket) =>
-      socket.on('error', socket.destroy).on('data', () => {
-        reached.add(name);
+      socket.on('error', socket.destroy).on('data', (first) => {
+        // The job itself reads the database too.
+        if (!first.includes('application_name\0lockkeeper\0')) reached.add(name);
         socket.destroy();
       }),
     );
