@@ -83,7 +83,7 @@ describe('a first init', () => {
     await app.expectValid();
   });
 
-  test('never adds production unasked, and its offer works as it is written [SEC-1162]', async () => {
+  test('never adds production unasked, and its offer works as it is written', async () => {
     const app = repositoryWith(drizzle);
     const said = await app.init();
     expect([Object.keys(app.lines()), app.production()]).toEqual([['db', 'migrate', 'env'], undefined]);

@@ -11,7 +11,7 @@ export const production = 'production';
 
 export const runsIn = ({ environments }: PlanLine, name: string): boolean => environments?.includes(name) ?? true;
 
-export const seemsToMigrate = ({ id, adapter, params }: PlanLine): boolean =>
+const seemsToMigrate = ({ id, adapter, params }: PlanLine): boolean =>
   adapter === 'command' &&
   ('migrations' in params ||
     /migrat|alembic|goose|drizzle-kit|\bdb\W(push|upgrade|prepare)/.test(`${id} ${params['run']}`));

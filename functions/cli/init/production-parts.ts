@@ -34,7 +34,7 @@ export const isPromotion = (line: PlanLine): boolean =>
 interface PartRow {
   /** What it adds, as a noun. */
   readonly adds: string;
-  question(plan: Plan): string;
+  promptText(plan: Plan): string;
   /** Why the plan cannot have it with the chosen parts, as a sentence. */
   obstacle(plan: Plan, chosen: readonly Part[]): string | undefined;
 }
@@ -42,7 +42,7 @@ interface PartRow {
 const rows: Readonly<Record<Part, PartRow>> = {
   migrate: {
     adds: "production's migration",
-    question: () => 'Migrate production too, after a merge and an approval?',
+    promptText: () => 'Migrate production too, after a merge and an approval?',
     obstacle(plan) {
       if (linesToRepeat(plan).length + productionMigrations(plan).length > 0) return undefined;
       const [line] = withoutCounterpart(plan);
@@ -53,7 +53,7 @@ const rows: Readonly<Record<Part, PartRow>> = {
   },
   promote: {
     adds: 'a promotion that waits for it',
-    question: (plan) =>
+    promptText: (plan) =>
       `Should the code go live at ${titlesOf(hostsOf(plan).flatMap(({ id, host }) => (host?.promotion ? [id] : [])))} only after that migration?`,
     obstacle: (plan) =>
       hostsOf(plan).some(({ host }) => host?.promotion)
@@ -62,7 +62,7 @@ const rows: Readonly<Record<Part, PartRow>> = {
   },
   rehearse: {
     adds: 'a rehearsal',
-    question: () =>
+    promptText: () =>
       "Rehearse migrations on a copy of production's database? Merged code then reads production's rows before anyone approves.",
     obstacle(plan, chosen) {
       if (!copyingOpOf(plan))
@@ -77,7 +77,7 @@ const rows: Readonly<Record<Part, PartRow>> = {
 const allParts = Object.keys(rows) as Part[];
 
 /** What to offer unasked. Nothing, once production has the previews' migrations. */
-export const offeredParts = (plan: Plan): Part[] =>
+const offeredParts = (plan: Plan): Part[] =>
   linesToRepeat(plan).length === 0
     ? []
     : allParts.filter(
@@ -93,7 +93,7 @@ export async function chooseParts(
   if (flag) return checkedParts(plan, flag);
   const chosen: Part[] = [];
   for (const part of prompt ? offeredParts(plan) : []) {
-    if (prompt && (await confirm(prompt, rows[part].question(plan)))) chosen.push(part);
+    if (prompt && (await confirm(prompt, rows[part].promptText(plan)))) chosen.push(part);
     else if (part === 'migrate') break;
   }
   return chosen;

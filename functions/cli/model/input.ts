@@ -203,6 +203,6 @@ export type DriftInput = Input<never, DriftReadFlag | DriftOutputFlag>;
 export const chosenPlan = ({ plan, planGiven }: Pick<Selector, 'plan' | 'planGiven'>): string | undefined =>
   planGiven || !planSpellings(defaultPlanPath).includes(plan) ? plan : undefined;
 
-/** What `init --production` adds. */
+/** For `init`: what it can add for production. */
 export const productionParts = ['migrate', 'promote', 'rehearse', 'none'] as const;
 export type ProductionPart = (typeof productionParts)[number];

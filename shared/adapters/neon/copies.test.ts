@@ -157,7 +157,7 @@ describe('a copy', () => {
     expect(progress).toEqual({ is: 'unavailable', why: expect.stringContaining('expires') });
   });
 
-  it('[MUT-1161] is never another branch with that name [SEC-1160]', async () => {
+  it('[MUT-1161] is never another branch with that name', async () => {
     world.sim.control.edit('neon.create', { name: 'copy' });
     expect(await copy()).toEqual({ is: 'unavailable', why: 'another Neon branch is already named copy' });
     expect(world.writes()).toBe(0);
@@ -182,7 +182,7 @@ describe('the removal of a copy', () => {
   });
 
   it.each([{ name: 'kept' }, { protected: true }, { expires_at: null }])(
-    'leaves one that someone changed with %j [SEC-1161]',
+    'leaves one that someone changed with %j',
     async (change) => {
       await copy();
       await send('PATCH', `/${named('copy')?.id}`, { branch: change });
@@ -224,7 +224,7 @@ describe('a branch whose copy was left behind', () => {
     expect(names()).toEqual(['main']);
   });
 
-  it('keeps all its children if one is not a copy [SEC-1161]', async () => {
+  it('keeps all its children if one is not a copy', async () => {
     world.sim.control.edit('neon.create', { name: 'child', parent: 'live' });
     await expect(destroy()).rejects.toThrow('has children');
     expect(names()).toEqual(['main', 'live', 'copy', 'child']);

@@ -55,7 +55,7 @@ export function rehearsalWarnings(ports: Registry, policy: Policy, plan: ActiveP
       return denial
         ? {
             path,
-            message: `${start}: ${denial.message.replace(`line ${quoted(line)}: `, '')}`,
+            message: `${start}, because the policy denies the copy for ${denial.message}`,
             hint: 'Allow that, or remove `rehearse`.',
           }
         : {

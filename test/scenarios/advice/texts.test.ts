@@ -43,6 +43,7 @@ const values: Record<string, string | true> = {
     'line-concurrency': '5',
     ci: 'github',
     'database-variable': 'DB',
+    production: 'migrate,promote',
     plan: 'new.yaml',
   },
 };
