@@ -75,6 +75,18 @@ test('without an opt-in, a plan’s document has nothing of its forecast', async
   expect(document?.lines.map((line) => 'schema' in line)).toEqual([false, false]);
 });
 
+test('a plan tries an unmerged rule on losses', async () => {
+  const { play } = await open(added);
+  const draft = { 'lockkeeper.yaml': JSON.stringify((addRule as { policy?: object }).policy) };
+  const denials = [{ message: '~drops `users.legacy`', schema: ['loss'] }];
+
+  await play(
+    ...release(dropped).slice(0, 2),
+    { open: 'feat', files: draft },
+    { command: 'plan --env production', expect: { status: 'complete', report: { draftRuling: { denials } } } },
+  );
+});
+
 test('Conftest gets the forecast', async () => {
   const { fixture, play } = await open(added);
   await play(...release(dropped));

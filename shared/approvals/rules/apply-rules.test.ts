@@ -253,3 +253,33 @@ test('a resource belongs to the innermost of a line’s stacks', () => {
   const line = { ...inner, effects: [effect('infra', 'run'), ...inner.effects] };
   expect(judge(['match: { address: aws_db_instance.main }, then: deny'], line).verdict).toBe('deny');
 });
+
+describe('a rule on losses', () => {
+  const migrate: PlannedLine = { id: 'migrate', adapter: 'command', op: 'run', effects: [effect('migrate', 'run')] };
+  const later = { schema: { causes: [], text: 'its migrations have yet to be rehearsed' } };
+  const loss = { schema: { causes: ['loss'], text: 'drops `users.legacy`' } } as const;
+
+  test('combines with the other keys, and matches no removal', () => {
+    expect(isDenied('{ schema: loss, line: migrate }', migrate, loss)).toBe(true);
+    expect(isDenied('{ schema: loss, line: other }', migrate, loss)).toBe(false);
+    expect(isDenied('{ schema: loss }', migrate, { ...loss, kind: 'prune' })).toBe(false);
+    expect([isDenied('{ schema: loss }', migrate), isDenied('{ schema: loss }', update)]).toEqual([false, false]);
+  });
+
+  test('matches an op that migrates a schema, because nothing has read what it does', () => {
+    const line = service(effect('deploy-request:db/next', 'create'), { adapter: 'planetscale', op: 'deploy_request' });
+    expect(judge(['match: { schema: loss }, then: deny'], line).denials).toMatchObject([{ schema: ['unrehearsed'] }]);
+  });
+
+  test('neither denies nor lets a plan be allowed before its evidence has come', () => {
+    const rules = ['match: { schema: loss }, then: deny', 'match: { line: migrate }, then: allow'];
+    expect([later, loss, {}].map((facts) => judge(rules, migrate, facts).verdict)).toEqual(['review', 'deny', 'allow']);
+  });
+
+  test('does not deny a line that cannot be planned before the merge', () => {
+    const deferred = { unplanned: 'it uses a secret', firstAction: 'run' } as const;
+    expect(judge(['match: { schema: loss }, then: deny'], { ...migrate, effects: [] }, deferred).effects).toMatchObject(
+      [{ verdict: 'review', reason: expect.stringContaining('may still deny it') }],
+    );
+  });
+});
