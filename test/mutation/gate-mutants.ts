@@ -551,13 +551,13 @@ export const gateMutants: readonly GateMutant[] = [
   },
   { name: 'the approval check ignores a denial', edits: [setCondition('rules.deny', 'true')], test: 'SEC-330' },
   { name: 'an allow rule may match a loss', edits: [skip('rules.schema-never-allows')], test: 'SEC-1136' },
-  { name: 'stored facts hide a loss', edits: [skip('rules.bound-risks')], test: 'SEC-1134' },
+  { name: 'stored facts hide a loss', edits: [skip('rules.bound-risks')], test: 'MUT-1133' },
   {
     name: 'an approval carries over to an unseen loss',
     edits: [replace('once.losses', 'hasRisks($_)', 'false')],
-    test: 'SEC-1131',
+    test: 'MUT-1135',
   },
-  { name: 'the recheck ignores a new loss', edits: [setValue('recheck.unseen', 'false')], test: 'SEC-1133' },
+  { name: 'the recheck ignores a new loss', edits: [skip('risks.new-loss')], test: 'MUT-1134' },
   { name: 'a skipped migration counts as rehearsed', edits: [skip('forecast.really-ran')], test: 'MUT-1130' },
   { name: 'an unread difference covers a migration', edits: [skip('forecast.unread')], test: 'MUT-1130' },
   {

@@ -1,4 +1,4 @@
-/** Safeguards of rules on losses. The scenarios are played here too, because SECURITY.md and the mutants need a tagged test. */
+/** Safeguards of rules on losses. The scenarios are played here too, because SECURITY.md cites tagged tests. */
 
 import { expect, onTestFinished, test } from 'vitest';
 import { collectInputs } from '../../shared/approvals/conftest/plan-input.ts';
@@ -42,9 +42,6 @@ test('[SEC-1132] a checkbox does not count for what its row did not show', () =>
 
 test('[SEC-1133] the recheck asks again about a new loss, and not about a new estimate', () =>
   playFile('rules/loss-recheck.yaml'));
-
-test('[MUT-1130] what staging skipped, edited or could not read is not rehearsed', () =>
-  playFile('migrations/upstream-gaps.yaml'));
 
 const added = scenarioIn('rules/loss-rule-added.yaml');
 const addRule = added.steps.find((step) => 'policy' in step) as Step;

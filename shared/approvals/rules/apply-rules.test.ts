@@ -266,6 +266,11 @@ describe('a rule on losses', () => {
     expect([isDenied('{ schema: loss }', migrate), isDenied('{ schema: loss }', update)]).toEqual([false, false]);
   });
 
+  test('[MUT-1133] matches a loss that the plan’s digest covers, whatever the stored facts say', () => {
+    const bound: PlannedLine = { ...migrate, schema: { losses: [{ is: 'dropped', kind: 'table', name: 'users' }] } };
+    expect([isDenied('{ schema: loss }', bound), isDenied('{ schema: loss }', bound, later)]).toEqual([true, true]);
+  });
+
   test('matches an op that migrates a schema, because nothing has read what it does', () => {
     const line = service(effect('deploy-request:db/next', 'create'), { adapter: 'planetscale', op: 'deploy_request' });
     expect(judge(['match: { schema: loss }, then: deny'], line).denials).toMatchObject([{ schema: ['unrehearsed'] }]);

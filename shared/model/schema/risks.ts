@@ -31,6 +31,7 @@ export const hasRisks = (risks: SchemaRisks | undefined): risks is SchemaRisks =
 /** Whether `fresh` has a loss or an unrehearsed migration that `known` lacks. */
 export function hasNewRisks(known: SchemaRisks = {}, fresh: SchemaRisks = {}): boolean {
   const losses = new Set(known.losses?.map((loss) => canonicalJson(loss)));
+  // mutation-point: risks.new-loss
   if (fresh.losses?.some((loss) => !losses.has(canonicalJson(loss)))) return true;
   if ((fresh.omitted ?? 0) > (known.omitted ?? 0)) return true;
   const [before, now] = [known.unrehearsed, fresh.unrehearsed];

@@ -149,7 +149,6 @@ export async function evaluateRecheck(
   if (!approved.document) return { problem: approved.problem };
   const found = compareReplanned(approved.document, document, digest);
   const isBlocked = recheck.afterScan && leavesOutMore(approved.document, document);
-  // mutation-point: recheck.unseen
   const isUnseen = hasUnseenRisks(approved.document, document) || (await hasUnseenEdits(ports, run, lines));
   if (!found.differs && !isBlocked && !isUnseen && !haveStackValuesChanged(ports, approved.document, document)) {
     await enterApprovalCheck(ports, run, { approval: { recheck: { ...recheck, holds: true } } });

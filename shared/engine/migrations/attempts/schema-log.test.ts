@@ -116,6 +116,17 @@ test('without the tool’s table, a line’s first run covers nothing', () => {
   expect(coverageOf(log, [a, b]).gaps).toEqual({ '1.sql': 'incomplete' });
 });
 
+test('[MUT-1130] a file that was skipped, edited or run without a difference is not covered', () => {
+  const [edited, unread] = [file('1.sql', 'edited'), { is: 'unread', why: 'refused' } as const];
+  const log = logOf(
+    { files: [a] },
+    { files: [edited, b], unrecorded: ['sql/2.sql'] },
+    { files: [edited, b, c], schema: unread },
+  );
+
+  expect(coverageOf(log, [edited, b, c]).gaps).toEqual({ '1.sql': 'edited', '2.sql': 'incomplete', '3.sql': 'unread' });
+});
+
 test('a file at another path is not covered', () => {
   expect(coverageOf(logOf({ files: [a] }), [{ ...a, folder: 'other' }]).gaps).toEqual({ '1.sql': 'absent' });
 });
