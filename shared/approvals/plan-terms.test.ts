@@ -9,7 +9,8 @@ test('[MUT-1135] a loss changes a plan’s terms, and being bound to none does n
   const harness = createHarness();
   const run = await runAwaitingApproval(harness, [{ id: 'a', things: { x: '1' } }]);
   const ports = harness.world();
-  const document = (await findPlanDocument(ports.objects, run.approval.request.digest)).document as PlanDocument;
+  const document = (await findPlanDocument(ports.objects, String(run.approval.request?.digest)))
+    .document as PlanDocument;
   const planned = await readRunLines(ports.table, run.id);
   async function digestWith(more: Pick<PlannedLine, 'schema'>): Promise<string> {
     const lines = document.lines.map((line) => ({ ...line, ...more }));

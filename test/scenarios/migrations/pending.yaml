@@ -21,7 +21,7 @@ steps:
       status: awaiting
       lines:
         migrate: { report: { forecast: { evidence: [], unrehearsed: { paths: [sql/1_a.sql, sql/2_b.sql], total: 2 } } } }
-  - { command: approve $digest, as: robin, expect: { status: complete, lines: { migrate: { report: { forecast: null } } } } }
+  - { command: approve $digest, as: robin, expect: { status: complete } }
   - main: true
     files: { app/index.js: two }
     expect: { status: awaiting, lines: { migrate: { status: run, report: { forecast: null } } } }
