@@ -9,7 +9,7 @@ export interface MigrationList {
 }
 
 /** `rehearsal`: a copy of this environment's database. `upstream`: the database of an earlier environment, with its own rows. */
-export type EvidenceSource = { readonly is: 'rehearsal' } | { readonly is: 'upstream'; readonly environment: string };
+type EvidenceSource = { readonly is: 'rehearsal' } | { readonly is: 'upstream'; readonly environment: string };
 
 /** One run of the migrations on another database. */
 export interface SchemaEvidence {

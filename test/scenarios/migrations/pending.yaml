@@ -1,5 +1,5 @@
 name: A request lists the pending migrations, and a commit without any lists none
-policy:
+policy: &policy
   version: 1
   environments:
     production:
@@ -29,6 +29,15 @@ steps:
     files: { sql/2_b.sql: edited, sql/3_c.sql: c }
     expect: { lines: { migrate: { report: { forecast: { unrehearsed: { paths: [sql/2_b.sql, sql/3_c.sql] } } } } } }
   - command: plan --env production
-    expect: { lines: { migrate: { report: { forecast: { unrehearsed: { total: 2 } } } } } }
+    expect: { lines: { migrate: { report: { forecast: { unrehearsed: { total: 2, comesLater: null } } } } } }
   - command: plan --env production --recreate db
     expect: { lines: { migrate: { report: { forecast: { unrehearsed: { total: 3 } } } } } }
+  - policy:
+      <<: *policy
+      environments:
+        production:
+          commands: { rehearse: true }
+          approvers: [{ github: robin, aws: "arn:aws:iam::111122223333:user/robin" }]
+    unheard: true
+  - command: plan --env production
+    expect: { ran: [], lines: { migrate: { report: { forecast: { unrehearsed: { total: 2, comesLater: true } } } } } }
