@@ -18,6 +18,7 @@ import { reviewOnceMutants } from './review-once-mutants.ts';
 import { rollbackMutants } from './rollback-mutants.ts';
 import { rolloutMutants } from './rollout-mutants.ts';
 import { ruleMutants } from './rule-mutants.ts';
+import { schemaDifferenceMutants } from './schema-difference-mutants.ts';
 import { sharedBuildMutants } from './shared-build-mutants.ts';
 import { sideMutants } from './side-mutants.ts';
 import { windowMutants } from './window-mutants.ts';
@@ -43,6 +44,7 @@ export const gateMutants: readonly GateMutant[] = [
   ...writeGateMutants,
   ...rollbackMutants,
   ...ruleMutants,
+  ...schemaDifferenceMutants,
   ...sideMutants,
   ...moveMutants,
   {

@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { differenceLimits, objectKinds } from '../../model/schema/difference.ts';
 
 /** PostgreSQL, which may hold the state, refuses JSON with a NUL or half a surrogate pair. */
+// mutation-point: difference.text
 const textOf = (length: number): z.ZodString =>
   z
     .string()

@@ -69,7 +69,11 @@ function changesOf({ was, now }: Pair, comparison: Comparison): Change[] {
   if (!was) return isImplied(now, comparison.now, comparison) ? [] : [{ is: 'added' }];
   // The rows of an extension's table are lost too.
   if (!now) return was.kind !== 'table' && isImplied(was, comparison.was, comparison) ? [] : [{ is: 'dropped' }];
-  if (isImplied(now, comparison.now, comparison)) return [];
+  const changes = differences(was, now, comparison);
+  return changes.length > 0 && isImplied(now, comparison.now, comparison) ? [] : changes;
+}
+
+function differences(was: CatalogObject, now: CatalogObject, comparison: Comparison): Change[] {
   const changes = renaming(was, now, comparison);
   if (was.kind === 'column' && now.kind === 'column') return [...changes, ...columnChanges(was, now, comparison)];
   if (was.kind === 'table' && now.kind === 'table') changes.push(...storageChanges(was, now, comparison));
@@ -87,8 +91,8 @@ function isImplied(object: CatalogObject, objects: Objects, matched: Matched): b
 
 /** A move to another schema counts, unless it only follows its owner. */
 function renaming(was: CatalogObject, now: CatalogObject, { was: objects, partners, mask }: Comparison): Change[] {
-  const within = objects.get(was.within);
-  const hasMoved = within && !now.owner && partners.get(within)?.id !== now.within;
+  const within = now.owner ? undefined : objects.get(was.within);
+  const hasMoved = within && partners.get(within)?.id !== now.within;
   const from = was.name !== now.name || hasMoved ? fullName(was, objects, mask) : undefined;
   return from === undefined ? [] : [{ is: 'renamed', from }];
 }

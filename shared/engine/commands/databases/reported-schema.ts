@@ -13,6 +13,7 @@ export function reportedSchema(
   if (!schema) return undefined;
   if (schema.is === 'unread') return { ...schema, why: redactor.mask(schema.why) };
   // The difference would lack what the first job dropped.
+  // mutation-point: difference.after-crash
   if (record?.after?.crashed) return { is: 'unread', why: 'an earlier job crashed, and may have made changes' };
   const changes = schema.changes.map((change) => ({
     ...change,
@@ -20,5 +21,6 @@ export function reportedSchema(
     ...('from' in change && { from: redactor.mask(change.from) }),
     ...('to' in change && { to: redactor.mask(change.to) }),
   }));
+  // mutation-point: difference.mask
   return { ...schema, changes };
 }

@@ -20,6 +20,8 @@ export interface Size {
 const pageLimits = { all: 16_384, counted: 1024, sampled: 128, least: 16 };
 /** Each table and index takes a place in the server's lock table. */
 const tablesAtOnce = 50;
+/** Only the largest are counted, because planning a query takes longer than counting a few rows. */
+const maxCounted = 200;
 const countingMs = 2000;
 
 const sizes = `
@@ -78,7 +80,10 @@ const hasFreshStatistics = ({ table, pages }: Size): boolean =>
 
 /** Counts small tables, and samples the others. The largest come last, and share the pages that the small ones leave. */
 function countQueries(all: readonly Size[]): string[] {
-  const ordered = all.flatMap(({ table, pages }) => (pages ? { table, pages } : [])).sort((a, b) => a.pages - b.pages);
+  const ordered = all
+    .flatMap(({ table, pages }) => (pages ? { table, pages } : []))
+    .sort((a, b) => a.pages - b.pages)
+    .slice(-maxCounted);
   let left = pageLimits.all;
   return ordered.map(({ table, pages }, at) => {
     const share = Math.max(pageLimits.least, left / (ordered.length - at));

@@ -132,7 +132,7 @@ ${comparison(record.rows, 'schema difference', '1,000 tables')}
 
 The time that a job adds to a migration: both [snapshots](../../reference/schema-changes.md#the-schema-difference), each with its login, and their comparison. Times are medians of five runs against
 PostgreSQL on loopback, alternating with \`pg_dump --schema-only\` of the same database. Each table has ten columns, two indexes, a sequence, a check and 20 rows.
-The migration drops a column and creates a table. Without statistics, the job counts the rows of every table.
+The migration drops a column and creates a table. Without statistics, the job counts the rows of the 200 largest tables.
 
 ## Wide stacks
 
