@@ -10,7 +10,7 @@ export const schemaDifferenceMutants: readonly GateMutant[] = [
   },
   {
     name: 'the worker trusts the job to mask a difference',
-    edits: [replace('difference.mask', '({ ...$reported, changes })', '$reported')],
+    edits: [replace('difference.mask', '$_.changes.map($target)', '(change) => change')],
     test: 'SEC-1115',
   },
   { name: 'a difference ignores the job that crashed', edits: [skip('difference.after-crash')], test: 'SEC-1116' },

@@ -15,12 +15,12 @@ export function reportedSchema(
   // The difference would lack what the first job dropped.
   // mutation-point: difference.after-crash
   if (record?.after?.crashed) return { is: 'unread', why: 'an earlier job crashed, and may have made changes' };
+  // mutation-point: difference.mask
   const changes = schema.changes.map((change) => ({
     ...change,
     name: redactor.mask(change.name),
     ...('from' in change && { from: redactor.mask(change.from) }),
     ...('to' in change && { to: redactor.mask(change.to) }),
   }));
-  // mutation-point: difference.mask
   return { ...schema, changes };
 }
