@@ -4,13 +4,9 @@ import type { CommandWork } from '../../../../shared/model/iac/command-work.ts';
 import type { ToolFailure } from '../../../../shared/model/iac/tool-work.ts';
 import { type PostgresSim, query } from '../../../../test/support/postgres/neon.ts';
 import { openJobFixture } from '../../job.fixture.ts';
+import { rowValue } from './refusal.fixture.ts';
 
 export type Files = Readonly<Record<string, string>>;
-
-/** The value of a row, which PostgreSQL quotes in {@link badCast}'s error. */
-export const rowValue = 'CANARY@row.example';
-export const badCast = 'ALTER TABLE users ALTER COLUMN email TYPE integer USING email::integer';
-export const badNotNull = 'ALTER TABLE users ALTER COLUMN bio SET NOT NULL';
 
 /** Empties the database, and gives it a table `users` with one row. @returns its URL. */
 export async function newDatabase(sim: PostgresSim): Promise<string> {

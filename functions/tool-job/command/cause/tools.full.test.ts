@@ -10,7 +10,8 @@ import { pipeline } from 'node:stream';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { lacksPostgres, type PostgresSim, query, startPostgresSim } from '../../../../test/support/postgres/neon.ts';
 import { openTlsFront } from '../../../../test/support/postgres/tls-front.ts';
-import { badCast, badNotNull, type Files, migrate, newDatabase, rowValue } from './cause.fixture.ts';
+import { type Files, migrate, newDatabase } from './cause.fixture.ts';
+import { badCast, badNotNull, rowValue } from './refusal.fixture.ts';
 import { type App, django, drizzle, nativeApps, nodeApps, pythonApps } from './tools.fixture.ts';
 
 const npm = [
