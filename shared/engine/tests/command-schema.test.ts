@@ -5,6 +5,8 @@ import { commandLine, createCommandHarness } from '../../../test/support/harness
 import { commitOf } from '../../../test/support/harness/harness.ts';
 import type { FakeCommands } from '../../../test/support/ports/fake-commands.ts';
 import type { SchemaChange, SchemaRecord } from '../../model/schema/difference.ts';
+import { createRedactor } from '../../redact/redactor.ts';
+import { reportedSchema } from '../commands/databases/reported-schema.ts';
 
 const dropped = (name: string): SchemaChange => ({ is: 'dropped', kind: 'table', name, rows: 3 });
 const read = (...changes: SchemaChange[]): SchemaRecord => ({ is: 'read', changes, durationMs: 5 });
@@ -36,6 +38,21 @@ test('the worker masks the secrets that a job left in its difference [SEC-1115]'
   ];
   expect(lines).toMatchObject([{ schema: { changes: { length: 2 } } }, { schema: { is: 'unread' } }]);
   expect(JSON.stringify(lines)).not.toContain('CANARY');
+});
+
+test('a difference is masked before it reaches the ledger’s log [SEC-1115]', () => {
+  const redactor = createRedactor();
+  redactor.register('CANARY-key');
+  const failure = {
+    format: 1,
+    toolOutput: '',
+    did: 'failed',
+    cause: 'apply-failed',
+    message: '',
+    diagnostics: [],
+  } as const;
+  const schema = reportedSchema({ ...failure, schema: read(dropped('a.CANARY-key')) }, undefined, redactor);
+  expect(schema).toEqual(read(dropped('a.[REDACTED]')));
 });
 
 test('a job that repeats a crashed one does not claim that nothing was lost [SEC-1116]', async () => {
