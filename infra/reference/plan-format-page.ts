@@ -63,7 +63,7 @@ const ops: Readonly<Record<string, string>> = {
   ...Object.fromEntries(providerAdapters.flatMap(opSummaries)),
   ...Object.fromEntries(defaultTools().map(({ op, reference }) => [typeOf(op), reference.summary])),
   'command.run':
-    'A program from the commit, such as a migration, run in a tool job when its inputs change. The policy must enable `commands`. It never runs in a plan, and is never rolled back. See [Commands](../guides/commands.md).',
+    'A program from the commit, such as a migration, run in a tool job when its inputs change. The policy must enable `commands`. It runs before an approval only as a [rehearsal](schema-changes.md#rehearsal), and is never rolled back. See [Commands](../guides/commands.md).',
   'http.action': actionText,
   'http.list_item': listItemText,
   'http.resource': resourceText,

@@ -499,6 +499,15 @@ export const codes = {
     'a command or its `setup` failed',
     'Fix the cause, then push or run again. What the command already changed stays.',
   ),
+  REHEARSAL_FAILED: run(
+    'a migration failed on a copy of the database, so nobody was asked and nothing was changed',
+    'Correct the migration and merge that.',
+    { verb: 'retry', when: 'If the rows are at fault', first: 'correct them' },
+  ),
+  NOT_REHEARSED: note(
+    'pending migrations could not be rehearsed on a copy of the database',
+    'Read the migrations before you approve them.',
+  ),
   COMMAND_INTERRUPTED: line(
     'a command was interrupted, so its outcome is unknown',
     'Check what it did.',

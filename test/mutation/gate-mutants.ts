@@ -14,6 +14,7 @@ import { httpMutants } from './http-mutants.ts';
 import { moveMutants } from './move-mutants.ts';
 import { privateHostMutants } from './private-host-mutants.ts';
 import { promotionMutants } from './promotion-mutants.ts';
+import { rehearsalMutants } from './rehearsal-mutants.ts';
 import { reviewOnceMutants } from './review-once-mutants.ts';
 import { rollbackMutants } from './rollback-mutants.ts';
 import { rolloutMutants } from './rollout-mutants.ts';
@@ -39,6 +40,7 @@ export const gateMutants: readonly GateMutant[] = [
   ...reviewOnceMutants,
   ...promotionMutants,
   ...windowMutants,
+  ...rehearsalMutants,
   ...buttonMutants,
   ...httpMutants,
   ...writeGateMutants,

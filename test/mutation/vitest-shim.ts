@@ -2,9 +2,17 @@
  * Replaces vitest inside a module graph. It registers tests without running them, so that one process can run selected tests
  * against many mutants. It implements only the API that those test files use.
  */
+import { mock } from 'node:test';
 import { format } from 'node:util';
 
 export { expect } from 'vitest';
+
+/** Only the date can be faked. */
+export const vi = {
+  useFakeTimers: ({ now }: { readonly now: number }): void => mock.timers.enable({ apis: ['Date'], now }),
+  setSystemTime: (now: number): void => mock.timers.setTime(now),
+  useRealTimers: (): void => mock.timers.reset(),
+};
 
 type Body = (...args: readonly unknown[]) => unknown;
 

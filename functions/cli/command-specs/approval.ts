@@ -49,7 +49,8 @@ export const approvalCommands = {
   },
   hotfix: {
     summary: 'Let one run skip the promotion order or a release window',
-    details: 'Needs an approver. It does not skip approval, rules or a freeze. The receipt and Slack show the reason.',
+    details:
+      'Needs an approver. `order` includes a rehearsal. It does not skip approval, rules or a freeze. The receipt and Slack show the reason.',
     arguments: [run],
     options: [
       required('--reason <text>', 'why the release cannot wait'),

@@ -3,7 +3,7 @@ import { isHeldSinceRequest } from '../../../shared/approvals/gate/holds-of-run.
 import { isPlanLine } from '../../../shared/engine/redeploy/line-results.ts';
 import { codedError, type LockkeeperError } from '../../../shared/errors/error.ts';
 import { checkWaitOf } from '../../../shared/model/run/check-wait.ts';
-import type { RunLine } from '../../../shared/model/run/lines/run-line.ts';
+import { type RunLine, runningLine } from '../../../shared/model/run/lines/run-line.ts';
 import { isRemoval } from '../../../shared/model/run/purpose/purpose.ts';
 import { isCancelled, type Run, type RunWithRequest, requestKeyOf } from '../../../shared/model/run/run.ts';
 import { runIdOfItem } from '../../../shared/model/run/run-codec.ts';
@@ -224,9 +224,10 @@ async function linesOfPhase({ store }: Session, run: Run): Promise<RunLine[]> {
 
 function progressDetail(run: Run, lines: readonly RunLine[]): string {
   const done = lines.filter((line) => line.result !== undefined).length;
+  const rehearsing = lines.some((line) => runningLine(line)?.rehearses) ? ', rehearsing on a copy' : '';
   return lines.length === 0
     ? `run ${run.id.slice(0, 8)}`
-    : `${done} of ${count(lines.length, 'line')}, run ${run.id.slice(0, 8)}`;
+    : `${done} of ${count(lines.length, 'line')}${rehearsing}, run ${run.id.slice(0, 8)}`;
 }
 
 /** Lists the runs that are neither paused nor finished, oldest first. */

@@ -1,9 +1,8 @@
 /** The buttons that lead a run on, wherever a page shows it. */
 
 import { isCancellable, isRepeatable, stepIdOf } from '../../../shared/intake/console/button-gate.ts';
-import { gatesAhead } from '../../../shared/intake/requests/record-hotfix.ts';
+import { endedInOrder, gatesAhead, skippedRehearsal } from '../../../shared/intake/requests/record-hotfix.ts';
 import { hasEnded, isAwaitingApproval, isWaitingForEvent } from '../../../shared/model/phase/phase.ts';
-import { isHeldBack } from '../../../shared/model/promotion/promotion.ts';
 import type { RunLine } from '../../../shared/model/run/lines/run-line.ts';
 import { modeOf } from '../../../shared/model/run/mode.ts';
 import { appliesPlan, hasPurpose, isReadOnly, isRemoval } from '../../../shared/model/run/purpose/purpose.ts';
@@ -12,6 +11,7 @@ import { kindOf, type Run } from '../../../shared/model/run/run.ts';
 import { protectedIn } from '../../../shared/model/run/run-settings.ts';
 import { mainScope } from '../../../shared/plan/scope.ts';
 import { isProtected } from '../../../shared/policy/policy.ts';
+import { gatesText } from '../../../shared/render/text/approval/hotfix-text.ts';
 import { releaseName } from '../../../shared/render/text/commit-text.ts';
 import { includeOffer } from '../../../shared/render/text/run/rollback-losses.ts';
 import { findTakeover } from '../../../shared/reporting/status/taken-over.ts';
@@ -114,13 +114,11 @@ const hotfixButton = (run: Run, skips: string): Candidate => ({
   needsReason: true,
 });
 
-const gateNames = { order: 'the promotion order', window: 'the release window' } as const;
-
 /** Undefined unless one of them stops the run now. */
 async function gatesToSkip({ store, user }: Visitor, run: Run): Promise<string | undefined> {
-  const isStopped = isHeldBack(run) || (isAwaitingApproval(run) && (await findActiveFreeze(store, run))?.window);
+  const isStopped = endedInOrder(run) || (isAwaitingApproval(run) && (await findActiveFreeze(store, run))?.window);
   if (!isStopped || (await findTakeover(store.table, run))) return undefined;
   const policy = await user?.policy().catch(() => undefined);
   const gates = policy ? gatesAhead(policy, run) : [];
-  return gates.map((gate) => gateNames[gate]).join(' and ') || undefined;
+  return policy && gates.length > 0 ? gatesText(gates, skippedRehearsal(policy, run).rehearsal) : undefined;
 }

@@ -187,10 +187,10 @@ const hasToolOutput = (line: RunLine | undefined): boolean =>
 /** Shows only statuses and error codes. Until the round's report is written, one line's text may hold a secret that only another line knows. */
 function liveLines(run: Run, lines: readonly RunLine[], hasWorkers: boolean): LineView[] {
   const queued = new Set(lines.flatMap(({ result, spec }) => (result ? [] : spec.dependants)));
-  const unfinished = (id: string): Badge => {
+  const unfinished = (id: string, text: string): Badge => {
     if (!isRunning(run)) return { text: 'not run', tone: 'neutral' };
     if (queued.has(id)) return { text: 'queued', tone: 'neutral' };
-    return hasWorkers ? { text: 'running', tone: 'info' } : { text: 'interrupted', tone: 'warn' };
+    return hasWorkers ? { text, tone: 'info' } : { text: 'interrupted', tone: 'warn' };
   };
   return lines.filter(isPlanLine).map((line) => {
     const { spec, result, applied } = line;
@@ -201,7 +201,9 @@ function liveLines(run: Run, lines: readonly RunLine[], hasWorkers: boolean): Li
       line: spec.id,
       type: `${spec.adapter}.${spec.op}`,
       needs: dependenciesOf(line, run.kind),
-      badge: status ? lineBadge(statusStyles[status]) : unfinished(spec.id),
+      badge: status
+        ? lineBadge(statusStyles[status])
+        : unfinished(spec.id, running?.rehearses ? 'rehearsing on a copy' : 'running'),
       changes: [],
       details: [],
       outputs: [],

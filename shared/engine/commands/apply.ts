@@ -1,7 +1,6 @@
 import { teardownPrefix } from '../../iac/jobs/stored-object.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import { areEffectsApproved } from '../../model/approval/effect.ts';
-import type { CommandWork } from '../../model/iac/command-work.ts';
 import { commandEntryIn, commandPart } from '../../model/kinds/command.ts';
 import type { CommandEntry } from '../../model/ledger/command-entry.ts';
 import {
@@ -11,7 +10,6 @@ import {
   endAttempt,
 } from '../../model/ledger/command-entry.ts';
 import { unreadNote } from '../../model/ledger/migration-record.ts';
-import { declaredOutputs } from '../../model/op/op.ts';
 import type { JobOutcome, ResultFields } from '../../model/run/lines/line-result.ts';
 import type { RunLine } from '../../model/run/lines/run-line.ts';
 import { hasPurpose } from '../../model/run/purpose/purpose.ts';
@@ -40,7 +38,7 @@ import { unseededWarning } from './databases/seed-edits.ts';
 import { laggingWarnings, unrecordedWarning, withWarned } from './databases/table-warnings.ts';
 import { type CommandEvaluation, evaluateCommand } from './evaluate.ts';
 import { interruptionProblem, interruptionStep } from './interrupted.ts';
-import { type EndedCommand, runCommand, stopEarlierJob } from './job.ts';
+import { type EndedCommand, outputsOf, runCommand, stopEarlierJob } from './job.ts';
 import { checkRunnable } from './plan.ts';
 import type { CommandContext } from './records/context.ts';
 import { finishRename, saveCommand, withCommand } from './records/entry.ts';
@@ -170,14 +168,6 @@ async function newAttempt(
     outputs: {},
   });
 }
-
-const outputsOf = ({ op, line }: CommandApplyContext): CommandWork['outputs'] =>
-  Object.fromEntries(
-    Object.entries(declaredOutputs(op, line.spec.params)).map(([name, one]) => [
-      name,
-      { sensitive: one.sensitive === true },
-    ]),
-  );
 
 /** Records the command as if it had run, with made-up outputs, so that the rest of the plan can be tried. */
 function simulate(job: CommandApplyContext, evaluation: CommandEvaluation, entry: CommandEntry): Promise<JobOutcome> {

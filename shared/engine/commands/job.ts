@@ -11,6 +11,7 @@ import { isJobOpen, type ToolRecord } from '../../model/iac/tool-record.ts';
 import type { FailedMigrations } from '../../model/iac/tool-work.ts';
 import { commandSettingsOf } from '../../model/kinds/command.ts';
 import { type CommandOutcome, outcomeOf } from '../../model/ledger/command-entry.ts';
+import { declaredOutputs } from '../../model/op/op.ts';
 import type { CommandJobRecord, CommandSettings } from '../../model/run/lines/command-job.ts';
 import { traitsOf } from '../../model/run/purpose/purpose-traits.ts';
 import { isCancelled, type Run } from '../../model/run/run.ts';
@@ -27,6 +28,7 @@ import { storeToolOutput } from '../stacks/job/result.ts';
 import { assumeRole } from '../stacks/job/role-access.ts';
 import { runUnderLease, type ToolRunStatus, withholdInput } from '../stacks/job/run.ts';
 import { reportedSchema } from './databases/reported-schema.ts';
+import type { CommandContext } from './records/context.ts';
 import type { CommandValues } from './records/values.ts';
 import type { Written } from './teardown/teardowns.ts';
 
@@ -73,6 +75,14 @@ export async function stopEarlierJob({
   throw new RetryLater(`an earlier job of line ${ledger.line} was stopped`, 0);
 }
 
+export const outputsOf = ({ op, line }: Pick<CommandContext, 'op' | 'line'>): CommandWork['outputs'] =>
+  Object.fromEntries(
+    Object.entries(declaredOutputs(op, line.spec.params)).map(([name, one]) => [
+      name,
+      { sensitive: one.sensitive === true },
+    ]),
+  );
+
 /** Starts or polls the job (P9). */
 export async function runCommand(
   job: StackContext & LeasedLine,
@@ -101,9 +111,18 @@ export async function runCommand(
   }
 }
 
-async function buildWork(
+export async function buildWork(
   job: StackContext,
-  { source, path, setup, text, variables, connectsTo, migrations, outputs }: CommandRequest,
+  {
+    source,
+    path,
+    setup,
+    text,
+    variables,
+    connectsTo,
+    migrations,
+    outputs,
+  }: Omit<CommandRequest, 'name' | 'repeatable' | 'obstacle'>,
   role: string | undefined,
   timeoutMs: number,
 ): Promise<CommandWork> {
@@ -141,7 +160,9 @@ async function buildWork(
 
 type Ended = Exclude<ToolRunStatus, { later: number }>;
 
-async function describe(job: StackContext & LeasedLine, ran: Ended): Promise<EndedCommand> {
+type LineContext = StackContext & Pick<LeasedLine, 'line'>;
+
+export async function describe(job: LineContext, ran: Ended): Promise<EndedCommand> {
   const { ports, run, line } = job;
   const { record } = ran;
   const found = 'outcome' in ran ? ran.outcome : undefined;
@@ -206,7 +227,7 @@ type Offer = Pick<CommandJobRecord, 'shownOutput'> & { readonly advice: Advice }
  * Decides whether the readers of a job's log or a check may see the end of a failed command's output.
  * Stores the end of the output if the policy shows it. The advice says where to read it.
  */
-async function offerOutput({ ports, run, line }: StackContext & LeasedLine, output: string): Promise<Offer> {
+async function offerOutput({ ports, run, line }: LineContext, output: string): Promise<Offer> {
   const read = toolOutputStep(run.id, line.spec.id);
   if (isAlwaysHidden(run)) return { advice: [read] };
   const where = 'on the check or in the CI job’s log';

@@ -22,8 +22,10 @@ import type { CommandContext } from './records/context.ts';
 import { resultWithOutputs } from './records/values.ts';
 
 /** `run` if an input changed since the command last succeeded in this scope. */
-export async function planCommand(job: CommandContext): Promise<JobOutcome> {
-  const evaluation = await evaluateCommand(job);
+export const planCommand = async (job: CommandContext): Promise<JobOutcome> =>
+  planEvaluated(job, await evaluateCommand(job));
+
+export async function planEvaluated(job: CommandContext, evaluation: CommandEvaluation): Promise<JobOutcome> {
   if (evaluation.refusal) return blockedBy(evaluation.refusal);
   const { change, last, reasons, isInterrupted } = evaluation;
   const approvable = (key: 'effects' | 'unchangedEffects', effects: Effect[]) =>

@@ -1,5 +1,6 @@
 import { isJobOpen } from '../../model/iac/tool-record.ts';
 import { pendingIn } from '../../model/op/value.ts';
+import { rehearsalOf } from '../../model/run/lines/rehearsal.ts';
 import { isRechecking, runScope } from '../../model/run/run.ts';
 import { leaves } from '../../plan/resolve.ts';
 import { readOnlyGuard } from '../../runtime/deadline.ts';
@@ -13,12 +14,13 @@ import { findFailedInput, readDependencies, resolveLine } from '../values/inputs
 import { blockedBy, emptyResult, type LineJob } from '../values/job-outcomes.ts';
 import { stateInParams } from '../values/state-database.ts';
 
-/** The start that every kind of line shares when it is planned or scanned. Needs no claim, because it is safe to run twice (P1). */
+/** The start that every kind of line shares when it is planned or scanned. It is safe to run twice, so only a rehearsal takes a claim (P1). */
 const readLine =
   (step: 'plan' | 'scan'): LineJob =>
   async (ports, run, line, secrets) => {
-    // A stopping run must still end a tool job that may be running.
-    if (run.progress.stopping && !isJobOpen(line.tool)) return { result: { ...emptyResult, status: 'skipped' } };
+    // A stopping run must still end a tool job that may be running, and remove a rehearsal's copy.
+    if (run.progress.stopping && !isJobOpen(line.tool) && !rehearsalOf(line))
+      return { result: { ...emptyResult, status: 'skipped' } };
     const { deferred, refusal } = line.spec;
     if (refusal) return blockedBy(refusal);
     if (deferred !== undefined) return plannedAfterMerge(deferred);

@@ -8,6 +8,7 @@ import { withRenewal } from '../apply/renew-entries.ts';
 import { applyCommand } from '../commands/apply.ts';
 import { destroyCommand } from '../commands/destroy.ts';
 import { planCommand } from '../commands/plan.ts';
+import { planAndRehearse } from '../commands/rehearsal/rehearse.ts';
 import { previewDestroyCommand } from '../commands/teardown/preview-destroy.ts';
 import { whyNotDestroyed } from '../commands/teardown/remaining-user.ts';
 import { unselectedResult } from '../inspect/dashboard-selection.ts';
@@ -30,8 +31,8 @@ export const commandKind: LineKind<CommandEntry> = {
     return { ...planned, result: { ...unselectedResult, outputs: planned.result.outputs } };
   },
   applyUnselected: async () => undefined,
-  plan: async (job) => limitSize(job, await evaluate(job)),
-  scan: async (job) => limitSize(job, unscannable(await evaluate(job), job.pending[0])),
+  plan: async (job) => limitSize(job, await evaluate(job, planAndRehearse)),
+  scan: async (job) => limitSize(job, unscannable(await evaluate(job, planCommand), job.pending[0])),
   apply: (job) => withRenewal(job, (noting) => applyCommand(noting, job.begun)),
   // A command can be planned only because of a change to a dependency, which that line then finds already made.
   isSatisfied: ({ run, needs }, ledger) =>
@@ -53,8 +54,8 @@ export const commandKind: LineKind<CommandEntry> = {
 };
 
 /** A command that is due waits for its pending inputs. */
-async function evaluate(job: PlanJob): Promise<JobOutcome> {
-  const planned = await planWithLedger(job, planCommand);
+async function evaluate(job: PlanJob, plan: (job: PlanJob) => Promise<JobOutcome>): Promise<JobOutcome> {
+  const planned = await planWithLedger(job, plan);
   const [ref] = job.pending;
   if (ref === undefined || !('result' in planned) || planned.result.status !== 'run') return planned;
   return { ...planned, result: { ...planned.result, status: 'pending', ...waitOf(ref) } };

@@ -10,6 +10,7 @@ import type { Hotfix, HotfixGate } from '../../model/approval/hotfix.ts';
 import type { Policy } from '../../model/config/policy.ts';
 import { type Phase, phaseLabels } from '../../model/phase/phase.ts';
 import { isHeldBack } from '../../model/promotion/promotion.ts';
+import { hasFailedRehearsal } from '../../model/run/lines/rehearsal.ts';
 import { appliesPlan, isRemoval } from '../../model/run/purpose/purpose.ts';
 import { kindOf, type Run } from '../../model/run/run.ts';
 import { environmentPolicy } from '../../policy/policy.ts';
@@ -35,8 +36,11 @@ interface HotfixRequest extends Omit<Hotfix, 'skips'> {
 const maxHotfixes = 5;
 const beforeWriting: readonly Phase[] = ['preparing', 'planning', 'awaiting', 'guarding'];
 
+/** Whether the run has ended at what a hotfix skips as `order`: promotion, or a rehearsal. */
+export const endedInOrder = (run: Run): boolean => isHeldBack(run) || hasFailedRehearsal(run);
+
 /**
- * Records a hotfix on a run and wakes it. A run that promotion held back has ended, so it is started again. Safe to
+ * Records a hotfix on a run and wakes it. A run that promotion or its rehearsal has ended is started again. Safe to
  * repeat.
  * @returns the id of the run that carries the hotfix.
  * @throws LockkeeperError USAGE, RUN_OVER, NOT_AN_APPROVER, APPROVER_NOT_A_PERSON; RetryLater while a step runs
@@ -49,7 +53,7 @@ export async function recordHotfix(
 ): Promise<string> {
   if (!run.approval.hotfixes?.some(({ start }) => start === request.start)) {
     const hotfix = await authorizedHotfix(ports, policy, run, request);
-    if (isHeldBack(run)) return startHotfixRun(ports, run, hotfix);
+    if (endedInOrder(run)) return startHotfixRun(ports, run, hotfix);
     // A step cannot release its claim on a run that was saved meanwhile, so the hotfix would wait for it to expire.
     const claimedMs = (run.progress.step?.until ?? 0) - ports.clock.now();
     if (claimedMs > 0) throw new RetryLater(`a step of run ${run.id} is running`, claimedMs / 1000, 'claimed');
@@ -67,13 +71,19 @@ export async function recordHotfix(
 /** The gates that could still hold the run under this policy. */
 export function gatesAhead(policy: Policy, run: Run): HotfixGate[] {
   const writes = appliesPlan(kindOf(run)) || isRemoval(kindOf(run));
-  if (!writes || !(isHeldBack(run) || beforeWriting.includes(run.phase))) return [];
+  if (!writes || !(endedInOrder(run) || beforeWriting.includes(run.phase))) return [];
   const isUnjudged = run.phase === 'preparing' && appliesPlan(kindOf(run));
-  const mayBeHeld = isHeldBack(run) || (isUnjudged && environmentPolicy(policy, run.environment).after);
+  const { after, commands } = environmentPolicy(policy, run.environment);
+  const mayBeHeld = endedInOrder(run) || (isUnjudged && (after || commands?.rehearse));
   return [
     ...(mayBeHeld ? (['order'] as const) : []),
     ...(windowsOf(policy, [run.environment, ...(run.settings.protects ?? [])]) ? (['window'] as const) : []),
   ];
+}
+
+export function skippedRehearsal(policy: Policy, { environment }: Run): Pick<Hotfix, 'rehearsal'> {
+  const { after, commands } = environmentPolicy(policy, environment);
+  return commands?.rehearse ? { rehearsal: after ? 'too' : 'alone' } : {};
 }
 
 async function authorizedHotfix(
@@ -87,12 +97,13 @@ async function authorizedHotfix(
     throw usageError('A hotfix needs a reason.', 'Say why the release cannot wait. The receipt will show it.');
   const skips = gatesAhead(policy, run).filter((gate) => skip === undefined || gate === skip);
   if (skips.length === 0) throw nothingToSkip(run, skip);
-  if (isHeldBack(run) && !skips.includes('order'))
+  if (endedInOrder(run) && !skips.includes('order'))
     throw usageError(
-      `Run ${run.id.slice(0, 12)} was held back by the promotion order, so skipping the window is not enough.`,
-      'Leave out --skip, or wait until the commit is promoted.',
+      `Run ${run.id.slice(0, 12)} ${isHeldBack(run) ? 'was held back by the promotion order' : 'failed its rehearsal'}, so skipping the window is not enough.`,
+      isHeldBack(run) ? 'Leave out --skip, or wait until the commit is promoted.' : 'Leave out --skip.',
     );
-  const hotfix = { ...request, reason, skips, ...(await earlierAuthorsOf(ports, run, request.person)) };
+  const authors = await earlierAuthorsOf(ports, run, request.person);
+  const hotfix = { ...request, reason, skips, ...skippedRehearsal(policy, run), ...authors };
   const eligibility = await hotfixEligibility(ports, run, policy, hotfix);
   if (!eligibility.allowed)
     throw codedError(eligibility.code, `A hotfix needs someone who may approve the run. ${eligibility.why}`);
@@ -102,7 +113,7 @@ async function authorizedHotfix(
 /** A run lists its unreleased commits only when it plans for an approval. */
 async function earlierAuthorsOf(ports: HotfixPorts, run: Run, person: Person): Promise<Pick<Hotfix, 'earlierAuthors'>> {
   if (person.ci && appliesPlan(kindOf(run))) {
-    const started = await startedChanges(ports, run, (one) => Boolean(one.approval.gate) || isHeldBack(one));
+    const started = await startedChanges(ports, run, (one) => Boolean(one.approval.gate) || endedInOrder(one));
     // The plan is not loaded, so any commit may have changed what it does.
     const elsewhere = await unreleasedStarters(ports, run, true);
     return { earlierAuthors: [...(await authorsOfIncluded(ports, run, started)), ...elsewhere] };
@@ -115,7 +126,7 @@ async function earlierAuthorsOf(ports: HotfixPorts, run: Run, person: Person): P
 function nothingToSkip(run: Run, skip: HotfixGate | undefined): LockkeeperError {
   const name = `Run ${run.id.slice(0, 12)}`;
   const find = { verb: 'list-runs', to: 'find the run that waits' } as const;
-  if (!beforeWriting.includes(run.phase) && !isHeldBack(run))
+  if (!beforeWriting.includes(run.phase) && !endedInOrder(run))
     return codedError('RUN_OVER', `${name} needs no hotfix: it is ${run.outcome ?? phaseLabels[run.phase]}.`, find);
   const gate = { order: 'the promotion order', window: 'a release window', any: 'promotion or a release window' };
   return usageError(`${name} does not wait for ${gate[skip ?? 'any']}. A hotfix skips nothing else.`, find);

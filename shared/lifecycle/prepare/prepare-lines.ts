@@ -9,7 +9,7 @@ import type { Effect } from '../../model/approval/effect.ts';
 import type { ActiveLine } from '../../model/config/plan.ts';
 import type { DriftPolicy, Policy } from '../../model/config/policy.ts';
 import { needsBeforeApply } from '../../model/kinds/former-needs.ts';
-import { type Entry, type HeldLease, type LedgerLine, writtenEnvironments } from '../../model/ledger/entry.ts';
+import { type HeldLease, type LedgerLine, writtenEnvironments } from '../../model/ledger/entry.ts';
 import { declaredOutputs } from '../../model/op/op.ts';
 import type { LineSpec } from '../../model/run/lines/line-spec.ts';
 import {
@@ -49,6 +49,7 @@ import { enterPhase } from '../../store/runs/lines/enter-phase.ts';
 import type { PhaseLine } from '../../store/runs/phase.ts';
 import { logEvent } from '../../store/runs/run-log.ts';
 import { closeEarly } from '../finish/close-early.ts';
+import { rehearsalAccounts } from '../kinds/command/prepare-rehearsals.ts';
 import { policySecretsFor, throughKinds } from '../kinds/controller-kinds.ts';
 import { resolveAccounts } from '../plan/accounts.ts';
 import { keepDefaultNames } from '../plan/default-names.ts';
@@ -62,7 +63,13 @@ import { withVerification } from './order-verification.ts';
 import { withPreflight } from './preflight.ts';
 import { withRunSource } from './run-source.ts';
 import { signingRoles } from './signing-roles.ts';
-import { credentialVariables, storeReadCredentials, storeRunSecrets, storeScanSecrets } from './store-secrets.ts';
+import {
+  type CredentialUser,
+  credentialVariables,
+  storeReadCredentials,
+  storeRunSecrets,
+  storeScanSecrets,
+} from './store-secrets.ts';
 
 /** What the workflow has found out, to be saved with the lines. */
 interface Preparation extends Pick<RunUpdate, 'settings' | 'approval' | 'scan'> {
@@ -88,7 +95,8 @@ export async function prepareLines(
   const entries = ledger.flatMap(({ line, entries }) => (unread.has(line) ? [] : entries));
   const deferred = new Map([...deferredLines(ports, run, loaded), ...deferredForHosts(ports, run, loaded)]);
   const inspected = loaded.lines.filter(({ id }) => !deferred.has(id));
-  const secrets = await secretsFor(ports, run, inspected, loaded.policy, entries);
+  const others = lease ? entries : rehearsalAccounts({ ports, run, loaded });
+  const secrets = await secretsFor(ports, run, inspected, loaded.policy, others);
   const leak = secretInSelection(ports, run) ?? stateInSecrets(ports, run, secrets);
   if (leak) {
     await closeEarly(ports, run, 'failed', leak);
@@ -208,13 +216,13 @@ function secretsFor(
   run: Run,
   lines: readonly ActiveLine[],
   policy: Policy,
-  entries: readonly Entry[],
+  others: readonly CredentialUser[],
 ): Promise<SecretSet> {
   const tools = policySecretsFor(ports, policy, run, lines);
   if (traitsOf(run).hasReadOnlyAccess) return storeReadCredentials(ports, run, lines, policy, tools);
   return isScan(run.request.intent)
     ? storeScanSecrets(ports, run, lines, policy, tools)
-    : storeRunSecrets(ports, run, lines, entries, tools);
+    : storeRunSecrets(ports, run, lines, others, tools);
 }
 
 /** Runs in a scanned scope update the scan results themselves, which saves a scan. */

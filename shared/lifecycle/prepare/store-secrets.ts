@@ -19,19 +19,22 @@ import { readRun } from '../../store/runs/run-store.ts';
 import { runSecretsKey } from '../../table/keys.ts';
 import { write } from '../../table/write.ts';
 
+/** A line, a ledger entry or a rehearsal's account. */
+export type CredentialUser = Pick<ActiveLine | Entry, 'adapter' | 'op' | 'provider'>;
+
 /**
- * Resolves the secrets of the active lines and the credentials for them and the ledger entries, and stores them encrypted with the run.
+ * Resolves the secrets of the active lines and the credentials for them and the other users, and stores them encrypted with the run.
  * @param tools addresses of the secrets that policy gives to stack tools.
  */
 export async function storeRunSecrets(
   ports: Ports,
   run: Run,
   lines: readonly ActiveLine[],
-  entries: readonly Entry[],
+  others: readonly CredentialUser[],
   tools: readonly string[] = [],
 ): Promise<SecretSet> {
   const references = [...lines.flatMap((line) => line.secrets), ...tools];
-  return resolveAndStore(ports, run, references, [...lines, ...entries]);
+  return resolveAndStore(ports, run, references, [...lines, ...others]);
 }
 
 /**
@@ -115,10 +118,7 @@ export async function storeScanSecrets(
   return withCredentials;
 }
 
-export const credentialVariables = (
-  ports: Pick<Ports, 'registry'>,
-  users: readonly Pick<ActiveLine | Entry, 'adapter' | 'op' | 'provider'>[],
-): string[] =>
+export const credentialVariables = (ports: Pick<Ports, 'registry'>, users: readonly CredentialUser[]): string[] =>
   users.flatMap((at) => {
     // An entry whose plugin is not loaded fails its own line, and must not stop the others.
     const op = ports.registry.find(at.adapter, at.op);
@@ -129,7 +129,7 @@ async function resolveAndStore(
   ports: Ports,
   run: Run,
   references: readonly string[],
-  users: readonly Pick<ActiveLine | Entry, 'adapter' | 'op' | 'provider'>[],
+  users: readonly CredentialUser[],
 ): Promise<SecretSet> {
   const set = await resolveFor(ports, run, references, credentialVariables(ports, users));
   await store(ports, run, set);

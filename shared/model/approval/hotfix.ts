@@ -1,6 +1,6 @@
 import type { Person } from './decision.ts';
 
-/** The gates that a hotfix can skip: the promotion order (`after`) and a closed release window. */
+/** The gates that a hotfix can skip: the promotion order (`after`) with the rehearsal, and a closed release window. */
 export type HotfixGate = 'order' | 'window';
 
 /** An approver's request that one run skip some gates. It is stored on that run, so it reaches no other commit. */
@@ -9,6 +9,8 @@ export interface Hotfix {
   /** Masked user input. Escape it for display. */
   readonly reason: string;
   readonly skips: readonly HotfixGate[];
+  /** For display: the environment rehearses, so `order` stands for the rehearsal alone, or for promotion too. */
+  readonly rehearsal?: 'alone' | 'too';
   /** What it did skip. Set when the run starts writing. */
   readonly skipped?: readonly HotfixGate[];
   /** The authors of each earlier change that the run would release, if it had not listed them yet. */

@@ -8,7 +8,8 @@ export type { CommandText } from './tool-work.ts';
  */
 export interface CommandWork extends JobWork {
   readonly tool: 'command';
-  readonly do: 'run';
+  /** `plan`: a rehearsal, which runs the command on a copy of its database. */
+  readonly do: 'run' | 'plan';
   readonly setup?: CommandStep;
   readonly command: CommandStep;
   /** Names of the variables that hold the only PostgreSQL servers it may connect to. */

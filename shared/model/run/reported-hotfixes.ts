@@ -1,9 +1,9 @@
 import type { Person } from '../approval/decision.ts';
-import type { HotfixGate } from '../approval/hotfix.ts';
+import type { Hotfix, HotfixGate } from '../approval/hotfix.ts';
 import type { RunApproval } from './run-approval.ts';
 
 /** A hotfix in a report or receipt. */
-export interface ReportedHotfix {
+export interface ReportedHotfix extends Pick<Hotfix, 'rehearsal'> {
   readonly by: string;
   readonly through: Person['through'];
   /** Masked user input. Escape it for display. */
@@ -18,9 +18,10 @@ export function reportedHotfixes(
   { hotfixes = [] }: RunApproval,
   isAwaiting: boolean,
 ): { readonly hotfixes?: readonly ReportedHotfix[] } {
-  const reported = hotfixes.toReversed().flatMap(({ person, reason, at, skips, skipped = [] }) => {
+  const reported = hotfixes.toReversed().flatMap(({ person, reason, at, skips, skipped = [], rehearsal }) => {
     const gates = isAwaiting ? skips : skipped;
-    return gates.length === 0 ? [] : [{ by: person.name, through: person.through, reason, at, skipped: gates }];
+    const shown = { by: person.name, through: person.through, reason, at, skipped: gates };
+    return gates.length === 0 ? [] : [{ ...shown, ...(rehearsal && { rehearsal }) }];
   });
   return reported.length === 0 ? {} : { hotfixes: reported };
 }

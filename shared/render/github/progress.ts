@@ -16,8 +16,8 @@ function elapsedText(ms: number): string {
 
 const doneText = (done: number, total: number): string => `${done} of ${total} resource${total === 1 ? '' : 's'} done`;
 
-function lineText({ line, since, resources }: RunningLine, now: number): string {
-  const head = `- ${code(line)}: ${elapsedText(now - since)}`;
+function lineText({ line, since, resources, rehearses }: RunningLine, now: number): string {
+  const head = `- ${code(line)}: ${elapsedText(now - since)}${rehearses ? ', rehearsing on a copy' : ''}`;
   if (!resources) return head;
   const { done, total, active, addresses } = resources;
   const more = active > addresses.length ? ` and ${active - addresses.length} more` : '';

@@ -160,7 +160,16 @@ export async function saveLine(
   change: Partial<
     Pick<
       RunLine,
-      'result' | 'applied' | 'jobOutputs' | 'sealed' | 'pollingSince' | 'deferredSince' | 'notBefore' | 'poll' | 'until'
+      | 'result'
+      | 'applied'
+      | 'jobOutputs'
+      | 'sealed'
+      | 'pollingSince'
+      | 'deferredSince'
+      | 'notBefore'
+      | 'poll'
+      | 'until'
+      | 'rehearsal'
     >
   >,
 ): Promise<boolean> {

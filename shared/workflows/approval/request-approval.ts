@@ -13,6 +13,7 @@ import { endRun } from '../../lifecycle/finish/end-run.ts';
 import { recordFacts } from '../../lifecycle/rules/gather-facts.ts';
 import { findPlanDocument, type PlanDocument, wouldWrite } from '../../model/approval/plan-document.ts';
 import { kindPartOf } from '../../model/run/lines/line-result.ts';
+import { rehearsalFailed } from '../../model/run/lines/rehearsal.ts';
 import type { RunLine } from '../../model/run/lines/run-line.ts';
 import { runLineCodec } from '../../model/run/lines/run-line-codec.ts';
 import { continuesOnFailure, isLeftOut } from '../../model/run/on-failure.ts';
@@ -61,6 +62,10 @@ export async function finishPlanning(ports: Ports, run: Run, planned: readonly R
   const lines = await withScannedDrift(ports, run, blockConflictingLines(await maskLines(ports, planned)));
   const since = staleRequestProblem(run, lines);
   if (since) return closeEarly(ports, run, 'stale', since);
+  // Neither other files nor `on_failure: continue` lead past a failed rehearsal.
+  const rehearsed = lines.find(({ result }) => result?.problem?.code === rehearsalFailed)?.result?.problem;
+  // mutation-point: rehearsal.ends-run
+  if (rehearsed) return endFailedPlan(ports, changedRun(run, { progress: { problem: rehearsed } }), lines);
   if (await switchFiles(ports, run, lines)) return;
   if (roundStatus(run, lines) === 'failed') {
     if (!goesOnWithout(run, lines)) return endFailedPlan(ports, run, lines);

@@ -41,6 +41,8 @@ export interface Setup {
   readonly secrets?: Record<string, string>;
   /** The `PATH` of commands and stacks. */
   readonly path?: string;
+  /** Replaces the simulator, such as with one that has real databases. The caller stops it. */
+  readonly sim?: Sim;
 }
 
 async function openClone(
@@ -81,11 +83,12 @@ async function openClone(
 }
 
 async function withoutInstallation(setup: Setup) {
-  const sim = await startSim();
-  onTestFinished(() => sim.stop());
+  const sim = setup.sim ?? (await startSim());
+  if (!setup.sim) onTestFinished(() => sim.stop());
   const { me, way, start } = await openClone(sim, setup, []);
   Object.assign(me.environment, setup.secrets, setup.path && { PATH: setup.path });
   Object.assign(me.environment, { VERCEL_API_URL: sim.urls.vercel, VERCEL_TOKEN: 'a-vercel-token' });
+  me.environment['NEON_API_URL'] = sim.urls.neon;
   start();
   return { me, way };
 }
@@ -109,6 +112,7 @@ export const ways = {
     const harness = await openEmulatorHarness({
       secrets: Object.fromEntries(secrets),
       ...(setup.path && { toolPath: setup.path }),
+      ...(setup.sim && { sim: setup.sim }),
     });
     onTestFinished(() => harness.stop());
     const { me, way, start } = await openClone(harness.sim, setup, ['--installation', 'Lockkeeper'], (files, message) =>

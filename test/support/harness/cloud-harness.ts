@@ -62,10 +62,12 @@ export interface CloudHarnessOptions {
 export interface CloudHarness
   extends Pick<
     Harness,
-    'clock' | 'memory' | 'bucket' | 'queues' | 'states' | 'fates' | 'world' | 'deliver' | 'quiet' | 'run'
+    'clock' | 'memory' | 'bucket' | 'queues' | 'states' | 'fates' | 'world' | 'deliver' | 'quiet' | 'run' | 'runner'
   > {
   readonly sim: ClockedCloud['sim'];
   /** The fake tool for stack lines. */
+  /** A test may replace its methods. */
+  readonly codeHost: Ports['codeHost'];
   readonly stacks: FakeStacks;
   readonly clusters: FakeClusters;
   readonly commands: FakeCommands;
@@ -222,6 +224,8 @@ export function createCloudHarness(cloud: ClockedCloud, options: CloudHarnessOpt
     bucket,
     queues,
     states,
+    runner,
+    codeHost,
     stacks: fakeStacks(bucket, runner),
     commands: fakeCommands(runner),
     clusters: fakeClusters(bucket, runner),

@@ -14,7 +14,7 @@ const rotationMs = 7 * 24 * 3_600_000;
 export function deriveCacheKey(
   { key }: EncryptionKey,
   run: Run,
-  purpose: ToolPurpose,
+  purpose: ToolPurpose | 'rehearsal',
   now: number,
 ): string | undefined {
   if (traitsOf(run).hasReadOnlyAccess) return undefined;

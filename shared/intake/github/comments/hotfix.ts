@@ -2,7 +2,6 @@ import type { CommentCommand } from '../../../../events/comments/comment-command
 import { usageError } from '../../../errors/error.ts';
 import type { Policy } from '../../../model/config/policy.ts';
 import { isAwaitingApproval } from '../../../model/phase/phase.ts';
-import { isHeldBack } from '../../../model/promotion/promotion.ts';
 import { hasPurpose, purposeIf } from '../../../model/run/purpose/purpose.ts';
 import { traitsOf } from '../../../model/run/purpose/purpose-traits.ts';
 import { followsBranch, type Run, runScope } from '../../../model/run/run.ts';
@@ -17,7 +16,7 @@ import { findRun } from '../../../store/runs/find-run.ts';
 import { recentRuns } from '../../../store/runs/latest-runs.ts';
 import { readIntactRun } from '../../../store/runs/run-store.ts';
 import { listed } from '../../../text/quoted.ts';
-import { gatesAhead, recordHotfix } from '../../requests/record-hotfix.ts';
+import { endedInOrder, gatesAhead, recordHotfix } from '../../requests/record-hotfix.ts';
 import { type CommentRequest, commenterOf } from './request.ts';
 
 /**
@@ -63,7 +62,7 @@ async function nothingWaits(ports: Ports, policy: Policy, { event, repository }:
       !traitsOf(run).onlyReads,
   );
   const waiting = [...Map.groupBy(recent, runScope).values()]
-    .flatMap((runs) => runs.filter((run, at) => isAwaitingApproval(run) || (at === 0 && isHeldBack(run))))
+    .flatMap((runs) => runs.filter((run, at) => isAwaitingApproval(run) || (at === 0 && endedInOrder(run))))
     .filter((run) => gatesAhead(policy, run).length > 0)
     .slice(0, maxNamedRuns);
   const [first] = waiting;

@@ -31,6 +31,7 @@ import { withCommandFiles } from './command-files.ts';
 import { findHeirs } from './find-heirs.ts';
 import { passTeardowns, withPassedTeardowns } from './pass-teardowns.ts';
 import { withMigrations } from './prepare-migrations.ts';
+import { withRehearsals } from './prepare-rehearsals.ts';
 
 export const commandController: ControllerKind = {
   ...withoutPreparation,
@@ -42,8 +43,10 @@ export const commandController: ControllerKind = {
     ),
   keepsSource: (ports, spec) => spec.deferred === undefined && commandLineOf(ports, spec)?.destroy !== undefined,
   watchFiles: watchCommands,
-  checkHistory: ({ ports, run, loaded, ...purpose }, lines, archive) =>
-    withMigrations(ports, run, lines, loaded, { ...purpose, archive }),
+  async checkHistory(context, lines, archive) {
+    const { ports, run, loaded, ...purpose } = context;
+    return withRehearsals(context, await withMigrations(ports, run, lines, loaded, { ...purpose, archive }));
+  },
   prepareRemoval,
   async planTransfer(ports, run, selected) {
     const fates = await findHeirs(ports, run, selected);

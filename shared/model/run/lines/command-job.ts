@@ -5,6 +5,7 @@ import type { HistoryCheck } from '../../ledger/migration-record.ts';
 import type { SchemaRecord } from '../../schema/difference.ts';
 import type { SchemaForecast } from '../../schema/forecast.ts';
 import type { JobRecord } from './job-record.ts';
+import type { RehearsalSettings } from './rehearsal.ts';
 
 /** What a command's job is given, and what its result records. */
 
@@ -17,6 +18,8 @@ export interface CommandSettings
   /** Ids of the database lines whose renewal runs the command again, and of those among them that `env` leads to. */
   readonly databases?: { readonly upstream: readonly string[]; readonly used: readonly string[] };
   readonly history?: HistoryCheck;
+  /** Only while a line with `migrations` is planned for approval, under a policy with `rehearse`. */
+  readonly rehearsal?: RehearsalSettings;
 }
 
 export interface CommandJobRecord extends JobRecord {

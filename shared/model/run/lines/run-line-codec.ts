@@ -40,8 +40,14 @@ const chartLineFormat = 3;
 export const chartFormatOf = ({ kind, params }: LineSpec): { format?: number } =>
   kind === 'stack' && usesChartSyntax(params) ? { format: chartLineFormat } : {};
 
+/** An older version would request approval without the rehearsal, and leave its job and its copy behind. */
+const rehearsalLineFormat = 4;
+
+export const rehearsalFormatOf = (spec: LineSpec): { format?: number } =>
+  spec.kind === 'command' && spec.settings.rehearsal?.is === 'allowed' ? { format: rehearsalLineFormat } : {};
+
 export function parseRunLine(item: Item): RunLine {
-  assertReadableItem(item, `Item ${item.pk} ${item.sk}`, chartLineFormat, isRunLine, cannotContinueAdvice);
+  assertReadableItem(item, `Item ${item.pk} ${item.sk}`, rehearsalLineFormat, isRunLine, cannotContinueAdvice);
   return runLineCodec.decode(item);
 }
 

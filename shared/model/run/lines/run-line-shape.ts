@@ -57,6 +57,7 @@ const spec = record(
         scripts: text,
         databases: record({ upstream: texts, used: texts }),
         history: isPlainMap,
+        rehearsal: record({ is: oneOf('allowed', 'impossible') }, { accounts: maps, follows: texts, why: text }),
       },
     ),
     rebuilds: listOf(
@@ -141,6 +142,10 @@ const line: Shape = record(
     tool: isToolRecord,
     again: isRetryHistory,
     tries: number,
+    rehearsal: record(
+      { round: number, inputs: text, account: isPlainMap, source: text, expiresAt: number },
+      { takenAt: number, sealed: text, forecast: isPlainMap },
+    ),
     lockWait: isPlainMap,
     quiet: isPlainMap,
   },

@@ -10,6 +10,7 @@ import type { Stay } from '../purpose/rollback.ts';
 import type { JobRecord } from './job-record.ts';
 import type { LineResult } from './line-result.ts';
 import { type LineSpec, usesToolJob } from './line-spec.ts';
+import { type RehearsalRecord, rehearsalOf } from './rehearsal.ts';
 
 /** The item `RUN#<id>` / `LINE#<line>`. `result` is there exactly when the line is final for its round and phase. */
 export interface RunLine {
@@ -46,6 +47,8 @@ export interface RunLine {
   /** Retry state after a planning tool job gave no result. `tries` repeats the count for conditional writes. */
   readonly again?: RetryHistory;
   readonly tries?: number;
+  /** The line's latest rehearsal in this run (P20). */
+  readonly rehearsal?: RehearsalRecord;
   /** Who holds its tool's lock, which job found that, and how long that job took. Empty once the wait is over. */
   readonly lockWait?: { readonly holder?: string; readonly token?: string; readonly attemptMs?: number };
   /** Scans only: the stack's activity before the scan began. */
@@ -98,13 +101,21 @@ export interface RunningLine {
   /** When it first waited for its job, epoch ms. */
   readonly since: number;
   readonly resources?: ResourceProgress | undefined;
+  /** It runs on a copy of its database. */
+  readonly rehearses?: true;
 }
 
 /** Undefined for any other line. The caller must check that the run is still at work. */
-export function runningLine({ spec, result, deferredSince, progress, round, phase }: RunLine): RunningLine | undefined {
+export function runningLine(line: RunLine): RunningLine | undefined {
+  const { spec, result, deferredSince, progress, round, phase } = line;
   if (result || !usesToolJob(spec) || deferredSince === undefined) return undefined;
   const isCurrent = progress?.round === round && progress.phase === phase;
-  return { line: spec.id, since: deferredSince, resources: isCurrent ? progress.resources : undefined };
+  return {
+    line: spec.id,
+    since: deferredSince,
+    resources: isCurrent ? progress.resources : undefined,
+    ...(rehearsalOf(line) && { rehearses: true }),
+  };
 }
 
 /** Identifies the files outside its commit that a line of a protected local run would use. Undefined if there are none. */

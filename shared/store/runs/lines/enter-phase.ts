@@ -6,7 +6,12 @@ import type { LineResult } from '../../../model/run/lines/line-result.ts';
 import { schemasOf } from '../../../model/run/lines/line-schemas.ts';
 import type { LineSpec } from '../../../model/run/lines/line-spec.ts';
 import type { RunLine } from '../../../model/run/lines/run-line.ts';
-import { chartFormatOf, runLineCodec, wideFormatOf } from '../../../model/run/lines/run-line-codec.ts';
+import {
+  chartFormatOf,
+  rehearsalFormatOf,
+  runLineCodec,
+  wideFormatOf,
+} from '../../../model/run/lines/run-line-codec.ts';
 import { appliesPlan } from '../../../model/run/purpose/purpose.ts';
 import { type Run, runScope } from '../../../model/run/run.ts';
 import type { RunUpdate } from '../../../model/run/run-change.ts';
@@ -119,7 +124,7 @@ async function putLine(
   // mutation-point: phase.line-exists
   if (known?.round === round && known.phase === phase) return;
   const spec = await detachApproved(ports, run.id, whole);
-  const format = { ...wideFormatOf(spec), ...chartFormatOf(spec) };
+  const format = { ...wideFormatOf(spec), ...chartFormatOf(spec), ...rehearsalFormatOf(spec) };
   const scope = phase === 'applying' && appliesPlan(run.kind) && !run.settings.gated ? { scope: runScope(run) } : {};
   if (!known) {
     const line = runLineCodec.encode({
