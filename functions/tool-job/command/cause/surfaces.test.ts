@@ -33,21 +33,18 @@ const allButChecks = async (harness: Harness, run: string): Promise<string> =>
 test.each([
   [{}, false],
   [{ failure_output: 'shown' }, true],
-])(
-  'a preview shows the cause, and the row only on a check that shows output: %j [SEC-1100]',
-  async (policy, isShown) => {
-    const { harness, plan } = await failingLine(policy);
-    const { id } = await harness.release(7, 'one', plan);
-    expect((await harness.report(id)).lines[0]?.problem).toMatchObject({
-      code: 'COMMAND_FAILED',
-      details: { postgres },
-    });
-    for (const text of [checksOf(harness), JSON.stringify([...harness.code.comments])])
-      expect(text).toContain('23502, a NOT NULL column has null values');
-    expect(checksOf(harness).includes('CANARY')).toBe(isShown);
-    expect(await allButChecks(harness, id)).not.toContain('CANARY');
-  },
-);
+])('a preview shows the cause, and the row only on a check that shows output: %j', async (policy, isShown) => {
+  const { harness, plan } = await failingLine(policy);
+  const { id } = await harness.release(7, 'one', plan);
+  expect((await harness.report(id)).lines[0]?.problem).toMatchObject({
+    code: 'COMMAND_FAILED',
+    details: { postgres },
+  });
+  for (const text of [checksOf(harness), JSON.stringify([...harness.code.comments])])
+    expect(text).toContain('23502, a NOT NULL column has null values');
+  expect(checksOf(harness).includes('CANARY')).toBe(isShown);
+  expect(await allButChecks(harness, id)).not.toContain('CANARY');
+});
 
 test('production shows the cause in Slack, and the row nowhere [SEC-1100] [MUT-1100]', async () => {
   const { harness, plan } = await failingLine({});

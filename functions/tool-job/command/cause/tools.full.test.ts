@@ -151,7 +151,7 @@ describe.skipIf(lacksPostgres('the causes of failed migrations'))('a failed migr
     );
   });
 
-  test('reports no name that RAISE took from a row [SEC-1100]', async () => {
+  test('reports no name that RAISE took from a row', async () => {
     const raise = "DO $$ BEGIN RAISE 'no' USING TABLE = (SELECT email FROM users); END $$";
     expect((await runApp(drizzle, around(raise))).postgres).toMatchObject({ sqlstate: 'P0001' });
   });

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { migrate } from './cause.fixture.ts';
 import { cause, files, postgres, refusingServer, rowValue } from './refusal.fixture.ts';
 
-test('the tool output ends with the server’s text, and no name from a row is reported [SEC-1100]', async () => {
+test('the tool output ends with the server’s text, and no name from a row is reported', async () => {
   const outcome = await migrate(files, 'node migrate.cjs', { URL: await refusingServer() }, { mask: ['null in the'] });
   expect(outcome.message).toBe(`The command exited with status 1. ${cause} (table \`users\`, column \`bio\`).`);
   expect(outcome.postgres).toEqual(postgres);
