@@ -30,7 +30,7 @@ test.each<[string, SchemaRecord]>([
   expect(await migrate([schema])).toMatchObject({ status: 'applied', schema: { is: 'unread' } });
 });
 
-test('the worker masks the secrets that a job left in its difference [SEC-1115]', async () => {
+test('the worker masks the secrets that a job left in its difference', async () => {
   const retyped: SchemaChange = { is: 'retyped', kind: 'column', name: 'a.b', from: 'CANARY-key', to: 'CANARY-key' };
   const lines = [
     await migrate([read(dropped('CANARY-key'), retyped)]),

@@ -13,6 +13,7 @@ test('--check skips the parts that measure wall-clock time or have no budget', (
     'start-up',
     'scale',
     'postgres',
+    'schema',
     'wide',
     'plan-file',
     'redaction',

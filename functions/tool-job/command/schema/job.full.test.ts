@@ -73,7 +73,7 @@ describe.skipIf(lacksPostgres('the schema difference of jobs'))('a job', () => {
     expect(spelled(await runMigration({ command: sqlCommand(url, [drop]) }))).toEqual([loss]);
   });
 
-  test('lets the migration run if the catalog is locked [SEC-1112]', async () => {
+  test('lets the migration run if the catalog is locked', async () => {
     const url = await shop();
     await openSession(changed(url, { username: 'postgres' }), 'BEGIN; LOCK pg_extension');
     const outcome = await runMigration({ command: sqlCommand(url, ['DELETE FROM users']) });
@@ -217,7 +217,7 @@ describe.skipIf(lacksPostgres('the schema difference of jobs'))('a job', () => {
     ['the server refused the login', (url) => changed(url, { password: 'CANARY' })],
     ['the server offers no TLS', (url) => `${url}?sslmode=require`],
     ['the job cannot use the settings in the URL', (url) => `${url}?sslmode=CANARY`],
-  ])('says that %s, and succeeds [SEC-1112]', async (why, urlFor) => {
+  ])('says that %s, and succeeds', async (why, urlFor) => {
     const outcome = await runMigration({ command: { text: 'true', environment: { URL: urlFor(await shop()) } } });
     expect(outcome).toMatchObject({ did: 'applied', schema: { is: 'unread', why: expect.stringContaining(why) } });
     expect(JSON.stringify(outcome.schema)).not.toMatch(/CANARY|owner|127/);
