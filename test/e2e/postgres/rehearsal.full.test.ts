@@ -63,7 +63,7 @@ describe.skipIf(lacksPostgres('the rehearsal'))('a rehearsal on real PostgreSQL'
       const failed = await way.merge('Require an e-mail address', plan, files);
       expect(failed.exit, textOf(failed)).toBe(1);
       const [, run = ''] = /run retry ([0-9a-f]+)/.exec(textOf(failed)) ?? [];
-      expect(textOf(failed)).toContain('production is unchanged');
+      expect(textOf(failed)).toMatch(/production is unchanged\..*23502/);
       expect([await columns(), branches()]).toEqual([[3], before]);
 
       const { stdout: output } = await way.run('run', 'output', run, 'migrate');

@@ -1,6 +1,7 @@
 /** Adds what a rehearsal found to its line's plan. */
 
 import { advised } from '../../../errors/advice.ts';
+import { jobCauseOf } from '../../../errors/details.ts';
 import { ownAdviceOf, type Problem } from '../../../errors/error.ts';
 import { definedFields } from '../../../json/defined-fields.ts';
 import { commandJobOf, commandPart } from '../../../model/kinds/command.ts';
@@ -39,7 +40,7 @@ export function judgeRehearsal(
   if (problem) {
     const notes = [problem.message, ...withheldNote(ended), ...ownAdviceOf(problem)];
     if (ended.outcome === 'not-run') return noRehearsal('the command did not start on the copy', ...notes);
-    if (!failingCauses.has(problem.details?.['cause']))
+    if (!failingCauses.has(jobCauseOf(problem)))
       return noRehearsal('its job on the copy was interrupted', ...notes);
     if (job.ports.clock.now() >= record.expiresAt)
       return noRehearsal('the copy expired before its job ended', ...notes);
