@@ -27,7 +27,7 @@ const layers = {
   'shared/drift': 'format readers',
   'shared/engine':
     'values migrations inspect apply remove actions manual stacks commands redeploy restore rollback kinds jobs',
-  'shared/engine/commands': 'records inferred-target teardown databases',
+  'shared/engine/commands': 'records inferred-target teardown databases . rehearsal',
   'shared/engine/inspect': 'ownership values rebuild',
   'shared/engine/migrations': 'model tools guesses listing history tables watch checks judge attempts',
   'shared/engine/stacks': 'changes files job state',

@@ -16,6 +16,7 @@ import type { CommandJobRecord, CommandSettings } from '../../model/run/lines/co
 import { traitsOf } from '../../model/run/purpose/purpose-traits.ts';
 import { isCancelled, type Run } from '../../model/run/run.ts';
 import { protectedIn } from '../../model/run/run-settings.ts';
+import type { PostgresError } from '../../model/schema/postgres-error.ts';
 import { alwaysProtected } from '../../policy/policy.ts';
 import { outputEnd } from '../../redact/output-end.ts';
 import { storeShownOutput } from '../../store/runs/lines/shown-output.ts';
@@ -60,6 +61,7 @@ export interface EndedCommand {
   readonly lagging?: readonly string[] | undefined;
   readonly recordedEarlier?: readonly string[] | undefined;
   readonly failed?: FailedMigrations | undefined;
+  readonly postgres?: PostgresError | undefined;
   readonly stored: CommandJobRecord;
 }
 
@@ -202,6 +204,7 @@ export async function describe(job: LineContext, ran: Ended): Promise<EndedComma
       recordedEarlier: failure?.migrations?.recordedEarlier,
     }),
     problem,
+    postgres: failure?.postgres,
     warnings,
     stored: { ...stored, ...definedFields({ shownOutput: offer?.shownOutput }) },
   };

@@ -29,6 +29,9 @@ steps:
   - { main: true, expect: { status: awaiting, card: was interrupted, neon: [] } }
   - migrates: [{ unread: the server refused the connection }]
   - { main: true, expect: { status: awaiting, card: ["changes are unknown: the server refused"], neon: [] } }
+  - jobs: [apply-failed]
+  - migrates: [{ unread: the server refused the connection }]
+  - { main: true, expect: { status: awaiting, card: ["failed on the copy, which the job could not read"], neon: [] } }
   - migrates: [{ skipped: [sql/2_b.sql], listed: [sql/1_a.sql], adds: [users.bio] }]
   - main: true
     files: { sql/2_b.sql: b, sql/3_c.sql: c }

@@ -40,10 +40,16 @@ export function judgeRehearsal(
   if (problem) {
     const notes = [problem.message, ...withheldNote(ended), ...ownAdviceOf(problem)];
     if (ended.outcome === 'not-run') return noRehearsal('the command did not start on the copy', ...notes);
-    if (!failingCauses.has(jobCauseOf(problem)))
-      return noRehearsal('its job on the copy was interrupted', ...notes);
+    if (!failingCauses.has(jobCauseOf(problem))) return noRehearsal('its job on the copy was interrupted', ...notes);
     if (job.ports.clock.now() >= record.expiresAt)
       return noRehearsal('the copy expired before its job ended', ...notes);
+    // With an IP allow list or a private network, production can be in reach while its copy is not.
+    const isRefused = ended.postgres?.file !== undefined || ended.postgres?.candidates !== undefined;
+    if (stored.schema?.is === 'unread' && !isRefused && jobCauseOf(problem) === 'apply-failed')
+      return noRehearsal(
+        `the command failed on the copy, which the job could not read: ${stored.schema.why}`,
+        ...notes,
+      );
     return { is: 'failed', problem: failureOf(job, problem, ended) };
   }
   const { schema } = stored;
