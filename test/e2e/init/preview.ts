@@ -22,7 +22,7 @@ interface Preview {
 }
 
 /** The system's programs, and the runtimes that both CodeBuild's image and GitHub's runner have. */
-function runnerPath(): string {
+export function runnerPath(): string {
   const folder = scratchFolder();
   // A version manager's `python3` needs the user's HOME, so this asks for the program behind it.
   const locators = {

@@ -110,8 +110,9 @@ export async function setUpProject(
   own: Variables,
   form: 'single' | 'pair' = 'single',
   program?: string,
+  cloud?: Sim,
 ): Promise<Project> {
-  const project = await createProject(server, await startSim(), program);
+  const project = await createProject(server, cloud ?? (await startSim()), program);
   const { sim, url, clone, lockkeeper } = project;
   writeFiles(clone, files);
   const { ci } = await lockkeeper(`init --ci ${host} --ci-source acme/lockkeeper@v1`);

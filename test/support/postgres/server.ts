@@ -30,7 +30,7 @@ export function openServers(): Servers {
   const running = new Set<string>();
   const options = { ...account, cwd: folder, env: { PATH: '/usr/bin:/bin' }, encoding: 'utf8', stdio: 'pipe' } as const;
   const run = (program: string, args: string[], input = ''): string =>
-    execFileSync(join(bin, program), args, { ...options, input });
+    execFileSync(join(bin, program), args, { ...options, input, maxBuffer: Infinity });
   const login = (name: string, database: string): string[] => ['-h', join(folder, name), '-U', admin, '-d', database];
 
   // Copying an empty data folder is several times faster than `initdb`.
