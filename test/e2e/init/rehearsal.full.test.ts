@@ -55,7 +55,7 @@ async function openForum(application: Readonly<Record<string, string>>) {
   // An installation's job inherits nothing from this machine, whose registries may need its certificates.
   const trusted = join(scratchFolder(), 'trusted.pem');
   writeFileSync(trusted, getCACertificates().join('\n'));
-  const production = plan.toJS().changes.findIndex(({ id }) => id === 'migrate-production');
+  const production = plan.toJS().changes.findIndex(({ id }: { id: string }) => id === 'migrate-production');
   for (const name of ['NODE_EXTRA_CA_CERTS', 'PIP_CERT'])
     plan.setIn(['changes', production, 'setup_env', name], trusted);
   const files = { ...application, 'lockkeeper.yaml': String(policy), 'release.plan.yaml': String(plan) };

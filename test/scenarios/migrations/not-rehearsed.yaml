@@ -47,7 +47,8 @@ steps:
     expect: { status: awaiting, card: REPORTS_URL is in no project, ran: [], writes: 0 }
   - minutes: 1
   - main: true
-    plan: [{ id: db, adapter: neon, op: branch, name: new }, { <<: *migrate, env: { URL: { from: db.connection_string } } }]
+    plan:
+      [{ id: db, adapter: neon, op: branch, name: new }, { <<: *migrate, env: { URL: { from: db.connection_string } } }]
     expect: { status: awaiting, card: known only after the approval, ran: [], writes: 0 }
   - minutes: 1
   - migrates: [{ adds: [users.bio] }]

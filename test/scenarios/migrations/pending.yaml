@@ -20,7 +20,8 @@ steps:
     expect:
       status: awaiting
       lines:
-        migrate: { report: { forecast: { evidence: [], unrehearsed: { paths: [sql/1_a.sql, sql/2_b.sql], total: 2 } } } }
+        migrate:
+          { report: { forecast: { evidence: [], unrehearsed: { paths: [sql/1_a.sql, sql/2_b.sql], total: 2 } } } }
   - { command: approve $digest, as: robin, expect: { status: complete } }
   - main: true
     files: { app/index.js: two }

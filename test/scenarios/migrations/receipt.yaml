@@ -15,7 +15,15 @@ plan:
     run: ./migrate
     env: { DATABASE_URL: { from: db.direct_connection_string } }
     migrations: sql
-  - { id: net, adapter: terraform, op: root, path: infra/net, variables: { a: "1" }, outputs: [a], depends_on: [migrate] }
+  - {
+      id: net,
+      adapter: terraform,
+      op: root,
+      path: infra/net,
+      variables: { a: "1" },
+      outputs: [a],
+      depends_on: [migrate],
+    }
   - { id: app, adapter: terraform, op: root, path: infra/app, variables: { a: { from: net.a } } }
   - { id: dns, adapter: manual, op: step, title: Move the name, instructions: By hand., depends_on: [app] }
 steps:
@@ -34,4 +42,8 @@ steps:
       says: *legacy
       lines: { migrate: { report: { earlierSchemas: null, forecast: { unrehearsed: { paths: [sql/1_a.sql] } } } } }
   - { command: run receipt $run, expect: { says: [*legacy, The plan expected, Not rehearsed] } }
-  - { main: true, files: { app/index.js: two }, expect: { lines: { migrate: { report: { earlierSchemas: null, schema: null } } } } }
+  - {
+      main: true,
+      files: { app/index.js: two },
+      expect: { lines: { migrate: { report: { earlierSchemas: null, schema: null } } } },
+    }

@@ -21,15 +21,40 @@ plan:
     env: { TOKEN: { secret: "env://TOKEN" } }
     migrations: shop
     environments: [dev, production]
-  - &logs { id: logs, adapter: command, op: run, run: ./logs, migrations: logs, environments: [dev, canary, production] }
+  - &logs {
+      id: logs,
+      adapter: command,
+      op: run,
+      run: ./logs,
+      migrations: logs,
+      environments: [dev, canary, production],
+    }
 steps:
   - migrates: [{ adds: [orders.id] }, { adds: [dev_events.id] }, { adds: [events.id] }]
-  - { main: true, plan: [*shop, { <<: *logs, depends_on: ["shop?"] }], files: { shop/1_init.sql: a, logs/1_init.sql: a } }
+  - {
+      main: true,
+      plan: [*shop, { <<: *logs, depends_on: ["shop?"] }],
+      files: { shop/1_init.sql: a, logs/1_init.sql: a },
+    }
   - command: apply --env production --branch main
     expect:
       lines:
-        shop: { report: { forecast: { evidence: [{ source: { environment: dev }, difference: { changes: [{ name: orders.id }] } }] } } }
-        logs: { report: { forecast: { evidence: [{ source: { environment: canary }, difference: { changes: [{ name: events.id }] } }] } } }
+        shop:
+          {
+            report:
+              {
+                forecast:
+                  { evidence: [{ source: { environment: dev }, difference: { changes: [{ name: orders.id }] } }] },
+              },
+          }
+        logs:
+          {
+            report:
+              {
+                forecast:
+                  { evidence: [{ source: { environment: canary }, difference: { changes: [{ name: events.id }] } }] },
+              },
+          }
   - { command: approve $digest, as: alex, expect: { status: complete } }
   # Production commits one of two files, and its retry keeps the evidence of both. The line is renamed meanwhile.
   - migrates: [{ adds: [orders.a, orders.canary_column_7Hq2xV] }]
@@ -42,5 +67,9 @@ steps:
     expect:
       lines:
         logs: { report: { forecast: null } }
-        orders: { report: { forecast: { unrehearsed: null, evidence: [{ others: 1, migrations: { paths: [shop/3_b.sql] } }] } } }
+        orders:
+          {
+            report:
+              { forecast: { unrehearsed: null, evidence: [{ others: 1, migrations: { paths: [shop/3_b.sql] } }] } },
+          }
   - { command: approve $digest, as: alex, expect: { status: complete } }

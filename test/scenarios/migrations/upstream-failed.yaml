@@ -56,4 +56,5 @@ steps:
       lines:
         migrate:
           report:
-            forecast: { evidence: [], unrehearsed: { paths: [sql/4_fix.sql], why: ~staging has no record, comesLater: null } }
+            forecast:
+              { evidence: [], unrehearsed: { paths: [sql/4_fix.sql], why: ~staging has no record, comesLater: null } }

@@ -32,11 +32,16 @@ steps:
   - { main: true, files: { sql/2_b.sql: b } }
   - command: apply --env production --branch main
     expect:
-      lines: { migrate: { report: { forecast: { unrehearsed: { paths: [sql/2_b.sql], why: ~is known to have completed } } } } }
+      lines:
+        {
+          migrate:
+            { report: { forecast: { unrehearsed: { paths: [sql/2_b.sql], why: ~is known to have completed } } } },
+        }
   - migrates: [{ adds: [users.b] }]
   - { main: true, files: { app/index.js: fixed } }
   - command: apply --env production --branch main
-    expect: { lines: { migrate: { report: { forecast: { unrehearsed: null, evidence: [{ migrations: { total: 1 } }] } } } } }
+    expect:
+      { lines: { migrate: { report: { forecast: { unrehearsed: null, evidence: [{ migrations: { total: 1 } }] } } } } }
   - migrates: [{ listed: [sql/1_a.sql, sql/2_b.sql] }]
   - { main: true, files: { sql/2_b.sql: edited }, expect: { status: failed } }
   - command: apply --env staging --branch main --recreate migrate-staging
@@ -44,13 +49,18 @@ steps:
     expect:
       lines:
         migrate:
-          report: { forecast: { evidence: [], unrehearsed: { paths: [sql/2_b.sql], why: the text was edited after staging ran it } } }
+          report:
+            {
+              forecast:
+                { evidence: [], unrehearsed: { paths: [sql/2_b.sql], why: the text was edited after staging ran it } },
+            }
   - { command: approve $digest, as: alex, expect: { status: complete } }
   - migrates: [{ unread: the server refused the connection }]
   - { main: true, files: { sql/3_c.sql: c } }
   - command: apply --env production --branch main
     expect:
-      lines: { migrate: { report: { forecast: { unrehearsed: { paths: [sql/3_c.sql], why: ~refused the connection } } } } }
+      lines:
+        { migrate: { report: { forecast: { unrehearsed: { paths: [sql/3_c.sql], why: ~refused the connection } } } } }
   - { command: approve $digest, as: alex, expect: { status: complete } }
   # Somebody has run it in staging by hand.
   - migrates: [{ listed: [sql/4_d.sql] }]
@@ -63,4 +73,7 @@ steps:
   - { main: true, files: { sql/5_e.sql: e } }
   - command: apply --env production --branch main
     expect:
-      lines: { migrate: { report: { forecast: { unrehearsed: null, evidence: [{ warnings: [~may have skipped files] }] } } } }
+      lines:
+        {
+          migrate: { report: { forecast: { unrehearsed: null, evidence: [{ warnings: [~may have skipped files] }] } } },
+        }

@@ -62,4 +62,8 @@ steps:
   - command: apply --env production --branch main
     expect:
       status: awaiting
-      lines: { migrate: { report: { forecast: { unrehearsed: null, evidence: [{ migrations: { paths: [sql/4_city.sql] } }] } } } }
+      lines:
+        {
+          migrate:
+            { report: { forecast: { unrehearsed: null, evidence: [{ migrations: { paths: [sql/4_city.sql] } }] } } },
+        }

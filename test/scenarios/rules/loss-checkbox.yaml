@@ -16,7 +16,8 @@ steps:
   - { checkbox: apply, as: robin }
   - policy: &ruled
       <<: *policy
-      environments: { production: { <<: *production, rules: [{ name: losses, match: { schema: loss }, then: review }] } }
+      environments:
+        { production: { <<: *production, rules: [{ name: losses, match: { schema: loss }, then: review }] } }
     unheard: true
   - { command: approve $digest, as: alex, expect: { ran: [], runLog: without seeing what the new rule } }
   - policy:

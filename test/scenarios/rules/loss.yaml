@@ -43,7 +43,10 @@ steps:
       status: failed
       problem:
         code: RULE_DENIED
-        says: ['Rule "keep data" denies line migrate: drops `users.legacy`, about 50,000 rows in `staging`; sql/2_b.sql was not']
+        says:
+          [
+            'Rule "keep data" denies line migrate: drops `users.legacy`, about 50,000 rows in `staging`; sql/2_b.sql was not',
+          ]
         hint: ["change the rule to `then: review`"]
   - { main: true, files: { app/index.js: three }, expect: { status: failed, problem: RULE_DENIED } }
   - policy:
