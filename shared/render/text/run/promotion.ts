@@ -165,9 +165,11 @@ function progressTexts(progress: Progress, destination: Destination, reader: Aud
   return [...(byHand ? [say(byHand)] : startTexts(destination, reader)), ...holdTexts(destination, reader)];
 }
 
-function startTexts({ isAutomatic }: Destination, { environments, quote, isUnpushed }: Audience): string[] {
+function startTexts({ isAutomatic }: Destination, { report, environments, quote, isUnpushed }: Audience): string[] {
   if (isAutomatic) return [];
   const to = names(environments, quote);
+  if (report.reader.channel === 'job' && !isUnpushed)
+    return [`Unless a later job of this workflow releases ${to}, apply the commit there.`];
   return [
     isUnpushed
       ? `${unpushedText(to)}, so the commit gets there only if somebody applies it.`
