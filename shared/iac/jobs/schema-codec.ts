@@ -17,7 +17,10 @@ const change = z.discriminatedUnion('is', [
   object.extend({ is: z.enum(['added', 'dropped', 'emptied', 'rewritten']) }),
   object.extend({ is: z.literal('renamed'), from: name }),
   object.extend({ is: z.literal('retyped'), from: name, to: name }),
-  object.extend({ is: z.literal('altered'), how: z.enum(['not-null', 'nullable', 'default', 'definition']) }),
+  object.extend({
+    is: z.literal('altered'),
+    how: z.enum(['not-null', 'nullable', 'default', 'definition', 'invalid']),
+  }),
 ]);
 
 /** A job's `SchemaRecord`. An invalid one does not invalidate the outcome, because the migration has run all the same. */

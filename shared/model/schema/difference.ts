@@ -29,7 +29,7 @@ interface SchemaObject {
 }
 
 /** `definition` stands for any change whose text may hold a literal. */
-export type Alteration = 'not-null' | 'nullable' | 'default' | 'definition';
+export type Alteration = 'not-null' | 'nullable' | 'default' | 'definition' | 'invalid';
 
 export type SchemaChange = SchemaObject &
   (

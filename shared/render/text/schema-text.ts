@@ -21,6 +21,7 @@ const pastForms = {
   changes: 'changed',
   drops: 'dropped',
   empties: 'emptied',
+  leaves: 'left',
   renames: 'renamed',
   requires: 'required',
   rewrites: 'rewrote',
@@ -33,6 +34,7 @@ export const alterations: Readonly<Record<Alteration, (object: string) => Phrase
   nullable: (object) => ['allows', `NULL in ${object}`],
   default: (object) => ['changes', `the default of ${object}`],
   definition: (object) => ['changes', object],
+  invalid: (object) => ['leaves', `${object} invalid (drop it before a retry)`],
 };
 
 type Phrases = {

@@ -158,6 +158,12 @@ const otherObjects: Case[] = [
     'DROP INDEX by_name; CREATE INDEX by_name ON users (name text_pattern_ops)',
     ['altered index users.by_name definition'],
   ],
+  [
+    'an index that is not valid',
+    events,
+    'CREATE INDEX by_kind ON ONLY events (kind)',
+    ['altered index events.by_kind invalid'],
+  ],
   ['a rebuilt index', users, 'REINDEX TABLE CONCURRENTLY users', []],
   [
     'an index that becomes unique',

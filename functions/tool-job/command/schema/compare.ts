@@ -66,12 +66,15 @@ function partitionedStorage(findings: readonly Finding[], comparison: Comparison
 }
 
 function changesOf({ was, now }: Pair, comparison: Comparison): Change[] {
+  if (isInvalid(now) && !isInvalid(was)) return [altered('invalid')];
   if (!was) return isImplied(now, comparison.now, comparison) ? [] : [{ is: 'added' }];
   // The rows of an extension's table are lost too.
   if (!now) return was.kind !== 'table' && isImplied(was, comparison.was, comparison) ? [] : [{ is: 'dropped' }];
   const changes = differences(was, now, comparison);
   return changes.length > 0 && isImplied(now, comparison.now, comparison) ? [] : changes;
 }
+
+const isInvalid = (object: CatalogObject | undefined): boolean => object?.kind === 'index' && object.isInvalid;
 
 function differences(was: CatalogObject, now: CatalogObject, comparison: Comparison): Change[] {
   const changes = renaming(was, now, comparison);

@@ -56,7 +56,13 @@ interface Routine extends Described {
 
 type OtherKind = Exclude<ObjectKind, 'table' | 'column' | 'function'>;
 
-export type CatalogObject = Table | Column | Routine | (Described & { readonly kind: OtherKind });
+interface Other extends Described {
+  readonly kind: OtherKind;
+  /** An index that queries cannot use, as a failed `CREATE INDEX CONCURRENTLY` leaves it. */
+  readonly isInvalid: boolean;
+}
+
+export type CatalogObject = Table | Column | Routine | Other;
 
 const hash = (value: string): string => `hashtextextended((${value})::text, 0)::text`;
 
@@ -153,7 +159,8 @@ const otherKinds: Readonly<Record<OtherKind, string>> = {
 
 const others = Object.entries(otherKinds).map(
   ([kind, select]) => `
-    SELECT '${kind}' AS kind, id, name::text, within::text, owner::text, "isImplied", coalesce(${hash('definition')}, '') AS definition
+    SELECT '${kind}' AS kind, id, name::text, within::text, owner::text, "isImplied", coalesce(${hash('definition')}, '') AS definition,
+      id IN (SELECT 'class ' || indexrelid FROM pg_index WHERE NOT indisvalid) AS "isInvalid"
     FROM (${select}) found(id, name, within, owner, "isImplied", definition)`,
 );
 
