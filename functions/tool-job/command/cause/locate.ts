@@ -15,8 +15,7 @@ export function locate(tree: SourceTree, pending: readonly Migration[], evidence
   const { sqlstate, frames = [], output, source } = evidence;
   const statement = evidence.statement?.trim().replaceAll('\r\n', '\n') ?? '';
   const paths = pending.map(fileOf);
-  // A migration can call a function of another.
-  const [called] = frames.flatMap((frame) => paths.filter((path) => frame === `${source}/${targetOf(tree, path)}`));
+  const called = onStack(tree, paths, frames, source);
   if (called) return [called];
   const names = printedNames(output, sqlstate, statement);
   const named = paths.filter((path) => names.some((name) => hasWords(path, name)));
@@ -25,6 +24,15 @@ export function locate(tree: SourceTree, pending: readonly Migration[], evidence
   const sql = Buffer.from(statement).toString('latin1');
   return /\s/.test(sql) ? paths.filter((path) => hasWords(contentOf(tree, path), sql)) : [];
 }
+
+/** The outermost of `paths`, because a migration can call a function of another. */
+export const onStack = (
+  tree: SourceTree,
+  paths: readonly string[],
+  frames: readonly string[],
+  source: string,
+): string | undefined =>
+  frames.flatMap((frame) => paths.filter((path) => frame === `${source}/${targetOf(tree, path)}`))[0];
 
 /** Whether `part` occurs in the text without continuing a word. */
 export function hasWords(text: string, part: string): boolean {

@@ -1,7 +1,7 @@
 /** https://www.postgresql.org/docs/current/errcodes-appendix.html. A key of two characters is a class. */
 const meanings: Readonly<Record<string, string>> = {
   '08': 'the connection failed',
-  '0A': 'PostgreSQL does not support the statement in this form',
+  '0A': 'PostgreSQL cannot do that, often because a view, a trigger or a policy uses the column',
   '22': 'a value is invalid',
   '22001': 'a value is too long for its type',
   '22003': 'a number is out of its type’s range',
@@ -47,7 +47,7 @@ const meanings: Readonly<Record<string, string>> = {
   '53300': 'the server has too many connections',
   '54': 'a limit of PostgreSQL is exceeded',
   '55': 'an object is not in the state that the statement needs',
-  '55006': 'an object is in use',
+  '55006': 'an object is in use, often because one transaction changed a table’s rows and then altered it',
   '55P03': 'a lock was not granted in time',
   '55P04': 'a new enum value is used in the transaction that added it',
   '57': 'the server ended the session or accepts none',

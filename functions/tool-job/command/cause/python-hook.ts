@@ -41,23 +41,23 @@ def files_of(trace):
 
 def describe(thrown):
     chain = chain_of(thrown)
+    files = [os.path.abspath(one) for each in chain for one in files_of(each.__traceback__) if isinstance(one, str)]
     found = [(at, fields_of(one)) for at, one in enumerate(chain) if fields_of(one)]
     if not found:
-        return {}
+        return {'frames': files}
     at, outermost = found[0]
     # An exception that merely occurred while the error was handled is another failure.
     if not all(one.__cause__ or outermost['message'] in str(one) for one in chain[:at]):
-        return {}
+        return {'frames': files}
     error = next((one for _, one in found if one['sqlstate'] != '25P02'), outermost)
-    files = [one for each in chain for one in files_of(each.__traceback__) if isinstance(one, str)]
-    return {'error': dict(error, frames=[os.path.abspath(one) for one in files], isRaised=True)}
+    return {'error': dict(error, frames=files, isRaised=True)}
 
 def report():
     try:
         thrown = getattr(sys, 'last_value', None) or handled[-1]
         import json
         found = describe(thrown)
-        with open(path, 'w' if found else 'x') as file:
+        with open(path, 'w' if 'error' in found else 'x') as file:
             json.dump(found, file)
     except Exception:
         pass

@@ -33,7 +33,12 @@ const seenError = z.object({
 
 export type SeenError = z.infer<typeof seenError>;
 
-const report = z.object({ status: z.number().optional(), error: seenError.optional() });
+const report = z.object({
+  status: z.number().optional(),
+  error: seenError.optional(),
+  /** Without `error`: the files of the calls that led to another exception. */
+  frames: z.array(z.string()).optional(),
+});
 
 export type Report = z.infer<typeof report>;
 

@@ -86,6 +86,18 @@ describe.skipIf(lacksPostgres('the causes of failed migrations'))('a failed migr
     expect(await runApp(app, around(badNotNull), url)).toMatchObject({ did: 'applied' });
   });
 
+  test('names the file of a data migration that raises an exception', async () => {
+    const raising = `from django.db import migrations
+def split(apps, editor):
+    int("${rowValue}")
+class Migration(migrations.Migration):
+    operations = [migrations.RunPython(split)]`;
+    const files = { ...django.files(around('SELECT 1')), 'db/migrations/0001_first.py': raising };
+    const { message, postgres } = await run(files, django.run, await newDatabase(sim));
+    expect(postgres).toBeUndefined();
+    expect(message).toContain('db/migrations/0001_first.py raised an error that is not a refusal by PostgreSQL.');
+  });
+
   test('has its code, but no file, with golang-migrate’s pgx driver', async () => {
     const url = (await newDatabase(sim)).replace('postgresql:', 'pgx5:');
     const { postgres } = await runApp(golangMigrate, around(badCast), url);

@@ -16,11 +16,11 @@ import type { ToolExit } from '../../process/run-tool.ts';
 import { migrationsOf } from '../history/unrecorded.ts';
 import { databaseUrls } from '../schema/urls.ts';
 import { hooksFolder, installHooks } from './hooks.ts';
-import { hasWords, locate } from './locate.ts';
+import { hasWords, locate, onStack } from './locate.ts';
 import { isDuplicateObject, meaningOf } from './meanings.ts';
 import { printedReport } from './printed.ts';
 import { readReport, type SeenError } from './report.ts';
-import { describeError, hiddenCode, missingHistory, serverText } from './wording.ts';
+import { describeError, hiddenCode, missingHistory, otherError, serverText } from './wording.ts';
 
 type Job = JobContext<CommandWork>;
 type Variables = Readonly<Record<string, string>>;
@@ -60,6 +60,10 @@ export function watchCause(job: Job, tree: SourceTree, environment: Variables): 
       const isLastStep = end.end === 'exited' && (report?.status ?? end.exit) === end.exit;
       const found = error ? explainError(job, tree, error, { output, failed, isLastStep }) : await refusedLogin(job);
       if (found) return { ...found, message: `${message} ${found.message}` };
+      if (report?.frames) {
+        const paths = work.migrations ? migrationsOf(work, tree).filter(isDefinite).map(fileOf) : [];
+        return { message: `${message} ${otherError(onStack(tree, paths, report.frames, realpathSync(job.source)))}` };
+      }
       const isHidden = !report && work.migrations && (work.connectsTo || databaseUrls(work).length > 0);
       return { message: isHidden ? `${message} ${hiddenCode}` : message };
     },

@@ -5,6 +5,10 @@ import type { SeenError } from './report.ts';
 export const hiddenCode =
   'The tool gave no PostgreSQL error code. If the database refused a statement, look in the command’s output, or else in the server’s log.';
 
+/** For a command that an exception of its own ended. @param file the migration on its stack. */
+export const otherError = (file: string | undefined): string =>
+  `${file === undefined ? 'It ended with' : `${foreignText(file)} raised`} an error that is not a refusal by PostgreSQL. The command’s output has it.`;
+
 export const missingHistory =
   'The tool found no migration recorded. If the schema was made without them, record those that it has as applied' +
   ' (for a preview, in its parent), or start from an empty database.';
