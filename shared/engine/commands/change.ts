@@ -175,6 +175,7 @@ function repeatedRun(job: CommandContext, evaluation: CommandEvaluation): Pick<L
   const { problem } = migrationsChanged('warn', message, 'If one of them uses it, put the change in a new migration.');
   return {
     ...(ran.length === current.length &&
+      inputs.migrations.packages === last.migrations.packages &&
       !evaluation.finding &&
       // A person repeats the line when the database lacks a file.
       !job.run.request.options.recreate?.includes(job.line.spec.id) && {

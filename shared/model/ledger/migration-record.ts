@@ -24,6 +24,8 @@ export interface MigrationRecord {
   readonly tableKeys?: Readonly<Record<string, readonly string[]>>;
   /** Text for a warning: the migrations that only some of the database's schemas had after the command. */
   readonly lagging?: string;
+  /** The digest of the files that choose packages with migrations of their own. */
+  readonly packages?: string;
   /** The migrations and SQL files near the line's own, which it does not declare. */
   readonly outside?: MigrationRecord;
 }

@@ -12,13 +12,15 @@ export interface LoggedFiles {
   readonly helpers: readonly string[];
 }
 
-/** One attempt that had pending migrations. */
+/** One attempt that had pending migrations or new packages. */
 export interface LoggedRun extends LoggedFiles {
   readonly run: string;
   /** When the attempt started, which identifies it, and when it ended. ISO 8601. */
   readonly began: string;
   readonly at: string;
   readonly schema: SchemaRecord;
+  /** As in its migration record. */
+  readonly packages?: string;
   /** The earlier entries are about another database. */
   readonly isFirst?: true;
   readonly failed?: true;

@@ -213,7 +213,7 @@ function runsOf(line: LineReport, labels: readonly string[], report: ShownReport
   if (!schema) return earlier;
   const own = shownRun(subject, status === 'failed' ? 'failed after' : 'took', schema, labels);
   if (databaseDeleted) return [{ text: `${subject} ran on a database that was deleted again, so it left no change.` }];
-  const isUnforeseen = unforeseenIn(forecast);
+  const isUnforeseen = forecast || !report.decisions?.length ? unforeseenIn(forecast) : () => true;
   const shower = report.decisions?.length ? 'The approval request' : 'The plan';
   const remark = (loss: SchemaChange): string | undefined =>
     isUnforeseen(loss) ? `${shower} did not show this loss.` : undefined;

@@ -5,6 +5,7 @@ import type { FailedMigrations } from '../../../model/iac/tool-work.ts';
 import type { CommandAttempt, CommandOutcome, CommandRecord } from '../../../model/ledger/command-entry.ts';
 import { isLoss, type SchemaRecord } from '../../../model/schema/difference.ts';
 import { filesIn, type LoggedFiles, type LoggedRun, placeOf, type SchemaLog } from '../../../model/schema/log.ts';
+import { packageChange } from '../history/packages.ts';
 import { pairMigrations } from '../history/pairs.ts';
 import { hasRun, loggedAs, type RecordedMigration, slotOf, slotsOf, unpackMigrations } from '../model/record.ts';
 
@@ -28,11 +29,12 @@ const [maxBytes, maxChangeBytes, maxWarnings, maxWarningLength] = [32 * 1024, 4 
 
 const notRead: SchemaRecord = { is: 'unread', why: 'the job did not report it' };
 
-/** Returns `log` itself if the attempt had no pending migration. */
+/** Returns `log` itself if the attempt had neither a pending migration nor new packages. */
 export function withLoggedAttempt(log: SchemaLog, ended: EndedAttempt): SchemaLog {
   const { attempt, earlier, outcome, at, schema = notRead, warnings } = ended;
   const open = openFiles(log, ended);
-  if (open.length === 0) return log;
+  const { packages } = attempt.migrations ?? {};
+  if (open.length === 0 && !packageChange(packages, earlier)) return log;
   const files = sortFiles(open, ended);
   const shown = filesIn(files).length > 0 ? warnings.slice(0, maxWarnings) : [];
   const entry: LoggedRun = {
@@ -41,6 +43,7 @@ export function withLoggedAttempt(log: SchemaLog, ended: EndedAttempt): SchemaLo
     at,
     ...files,
     schema: shortened(schema),
+    ...(packages !== undefined && { packages }),
     ...(!earlier && { isFirst: true }),
     ...(outcome !== 'succeeded' && { failed: true }),
     ...(shown.length > 0 && { warnings: shown.map((text) => text.slice(0, maxWarningLength).toWellFormed()) }),

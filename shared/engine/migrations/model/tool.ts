@@ -18,6 +18,8 @@ export interface MigrationTool {
   readonly table?: HistoryTable;
   readonly options?: OptionRules;
   readonly transactions?: TransactionRules;
+  /** Installed packages bring migrations of their own. These patterns find the files that choose their versions. */
+  readonly packageFiles?: readonly string[];
   readonly failure?: FailureForms | readonly FailureForms[];
   readonly inputs?: InputRules;
   readonly checks?: ToolChecks;

@@ -6,6 +6,7 @@ import {
   findCoverage,
   type Gap,
 } from '../../../engine/migrations/history/coverage.ts';
+import { findPackageRuns, type PackageChange } from '../../../engine/migrations/history/packages.ts';
 import { fileOf, type Migration } from '../../../engine/migrations/model/migration.ts';
 import { hasRun, isImported, loggedAs, type RecordedMigration } from '../../../engine/migrations/model/record.ts';
 import { definedFields } from '../../../json/defined-fields.ts';
@@ -40,10 +41,13 @@ interface PlannedMigrations {
   /** The line's record of that database, and its own log. */
   readonly recorded: readonly RecordedMigration[];
   readonly log: SchemaLog;
+  readonly packages: PackageChange | undefined;
 }
 
 /** The line's item holds two forecasts in its spec, and one in its result. */
 const [maxPaths, maxEvidenceBytes] = [20, 24 * 1024];
+
+const newPackages = 'installed packages may bring new migrations of their own';
 
 export async function forecastLine(
   context: ForecastContext,
@@ -53,17 +57,21 @@ export async function forecastLine(
   const folders = new Set(current.filter((file) => !isImported(file)).map(({ folder }) => folder));
   const upstream = await context.upstreams.logsFor(folders);
   const comesLater = await getsEvidenceLater(context);
-  function forecastOf(files: readonly Migration[], had: ReadonlySet<string>): PendingMigrations | undefined {
-    if (files.length === 0) return undefined;
+  function forecastOf(
+    files: readonly Migration[],
+    had: ReadonlySet<string>,
+    packages?: PackageChange,
+  ): PendingMigrations | undefined {
+    if (files.length === 0 && !packages) return undefined;
     const migrations = listOf(context, files);
     const { evidence, unrehearsed } = upstream
-      ? fromUpstream(context, id, upstream, files, had)
-      : withoutEvidence(migrations);
+      ? fromUpstream(context, upstream, { id, folders, pending: files, had, packages })
+      : withoutEvidence(migrations, files.length === 0 ? newPackages : undefined);
     const rest = unrehearsed && { unrehearsed: { ...unrehearsed, ...(comesLater && { comesLater }) } };
     return { migrations, forecast: { evidence, ...rest } };
   }
   return definedFields({
-    onSameDatabase: forecastOf(pending, alreadyHad(line)),
+    onSameDatabase: forecastOf(pending, alreadyHad(line), line.packages),
     onNewDatabase: forecastOf(current, new Set()),
   });
 }
@@ -97,20 +105,22 @@ const listOf = ({ ports }: ForecastContext, files: readonly Migration[]): Migrat
   total: files.length,
 });
 
-function fromUpstream(
-  context: ForecastContext,
-  id: string,
-  { environment, lines }: UpstreamLogs,
-  pending: readonly Migration[],
-  had: ReadonlySet<string>,
-): SchemaForecast {
+interface Wanted extends Pick<PlannedMigrations, 'id' | 'pending' | 'packages'> {
+  readonly folders: ReadonlySet<string>;
+  readonly had: ReadonlySet<string>;
+}
+
+function fromUpstream(context: ForecastContext, upstream: UpstreamLogs, wanted: Wanted): SchemaForecast {
+  const [{ environment, lines }, { id, pending, had }] = [upstream, wanted];
   if (!lines) return withoutEvidence(listOf(context, pending), `the state of ${environment} could not be read`);
   const all = lines.map((line) => ({ id: line.id, ...findCoverage(line.log, { pending, had }) }));
   const involved = all.filter(({ gaps }) => pending.some((file) => gaps.get(file)?.is !== 'absent'));
   // Several lines can run the same files, each on its own database. One with the same id is this line.
   const found = involved.some((line) => line.id === id) ? involved.filter((line) => line.id === id) : involved;
+  const ofPackages = packageEvidence(context, upstream, wanted);
   const runs = found
     .flatMap(({ runs, strays }) => runs.map((run, at) => evidenceOf(context, environment, run, at === 0 ? strays : [])))
+    .concat(ofPackages.runs)
     .sort((a, b) => Date.parse(a.shown.at) - Date.parse(b.shown.at));
   const kept = withinLimit(runs);
   const cut = new Set(runs.filter((run) => !kept.includes(run)).flatMap(({ touched }) => touched));
@@ -118,12 +128,34 @@ function fromUpstream(
     const gap = gapOf(found, file) ?? (cut.has(file) ? ({ is: 'cut' } as const) : undefined);
     return gap ? { file, why: gapText(gap, environment) } : [];
   });
-  const why = [...new Set(gaps.map((gap) => gap.why))].slice(0, 3).join('; ');
+  const lacksPackages = !ofPackages.isCovered || ofPackages.runs.some((run) => !kept.includes(run));
+  const ofNew = lacksPackages ? [`${newPackages}, and no run in ${environment} shows them all`] : [];
+  const why = [...new Set([...gaps.map((gap) => gap.why), ...ofNew])].slice(0, 3).join('; ');
   const files = gaps.map(({ file }) => file);
   return {
     evidence: kept.map(({ shown }) => shown),
-    ...(files.length > 0 && { unrehearsed: { ...listOf(context, files), why } }),
+    ...(why !== '' && { unrehearsed: { ...listOf(context, files), why } }),
   };
+}
+
+/** Every upstream line that migrates the same folders must have run with the new packages. */
+function packageEvidence(
+  context: ForecastContext,
+  { environment, lines = [] }: UpstreamLogs,
+  { packages, folders }: Wanted,
+): { readonly runs: readonly Candidate[]; readonly isCovered: boolean } {
+  if (!packages) return { runs: [], isCovered: true };
+  const found = lines
+    .filter((line) => line.folders.some((folder) => folders.has(folder)))
+    .map(({ log }) => findPackageRuns(log, packages));
+  const runs = found
+    .flatMap((line) => line.runs)
+    .flatMap((entry) =>
+      entry.schema.is === 'read'
+        ? evidenceOf(context, environment, { entry, difference: entry.schema, files: [], begun: [], others: 0 }, [])
+        : [],
+    );
+  return { runs, isCovered: found.length > 0 && found.every(({ isCovered }) => isCovered) };
 }
 
 /** Every line that has had the file must cover it. */

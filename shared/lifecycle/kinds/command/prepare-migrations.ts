@@ -9,6 +9,7 @@ import { findSkipped, lintLine } from '../../../engine/migrations/checks/lint.ts
 import { warnOfUndeclared } from '../../../engine/migrations/checks/undeclared.ts';
 import { calledCommands } from '../../../engine/migrations/guesses/index.ts';
 import { describeConflicts } from '../../../engine/migrations/history/conflicts.ts';
+import { digestPackages, packageChange } from '../../../engine/migrations/history/packages.ts';
 import { findPending } from '../../../engine/migrations/history/pending.ts';
 import type { Findings } from '../../../engine/migrations/judge/wording.ts';
 import { declaredFiles, findUnreadable, listMigrations } from '../../../engine/migrations/listing/list.ts';
@@ -156,6 +157,7 @@ async function checkLine(
   const request = causes && ranOn && { ...rebuildQueries(sources, causes), ranOn };
   const hasNone = earlier !== undefined && ![...current, ...ran].some(isDefinite);
   const added = source.mayAsk ? await storeNewMigrations(ports, spec.id, files, ran) : undefined;
+  const packages = digestPackages(tree, command.path, tools);
   const pending =
     source.forecasts && current.length > 0
       ? await forecastLine(context, {
@@ -163,6 +165,7 @@ async function checkLine(
           current,
           pending: attempt ? findPending(current, ran, unpackMigrations(record)) : [],
           recorded: ran,
+          packages: attempt && packageChange(packages, attempt),
           log: logWith(context.ledger, attempt),
         })
       : undefined;
@@ -173,7 +176,7 @@ async function checkLine(
       ...definedFields({ ranOn, earlier: warned, added, pending }),
       ...(isLogged && { isLogged }),
       // A mistyped folder must not erase the record.
-      record: (hasNone && recorded) || { ...record, ...definedFields({ outside }) },
+      record: (hasNone && recorded) || { ...record, ...definedFields({ outside, packages }) },
     },
     database,
     warnings: [warning ?? [], lintLine(facts)].flat(),

@@ -95,6 +95,10 @@ export const django: MigrationTool = {
     off: /\batomic *= *False/,
     tablePrefix: ({ folder }) => `${posix.basename(posix.dirname(folder))}_`,
   },
+  packageFiles: [
+    ...['requirements*.txt', 'requirements/*.txt', 'pyproject.toml', 'pylock*.toml'],
+    ...['uv.lock', 'poetry.lock', 'pdm.lock', 'Pipfile.lock'],
+  ],
   inputs: { ...djangoInputs, generatedImports: migrationClass },
   checks: {
     lint: [undeclaredApp, unusedSquash],
