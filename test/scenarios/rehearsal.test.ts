@@ -264,3 +264,49 @@ test('a copy that never becomes ready is removed, and the request says so', asyn
   const chaos = [{ provider: 'neon', on: 'POST /**/reset_password', fail: { status: 423 }, times: 10_000 }];
   await played([{ ...mergeMigration, chaos, expect: { ...expected, neon: [] } }]);
 });
+
+test('new packages are rehearsed for Django, and other commits are not', async () => {
+  const line = { ...migrate, setup: 'pip install -r requirements.txt', migrations: '*/migrations' };
+  const app = {
+    'requirements.txt': 'logins==1',
+    'blog/migrations/__init__.py': '',
+    'blog/migrations/0001_a.py': 'from django.db import migrations\nclass Migration(migrations.Migration):\n    pass\n',
+  };
+  const { house } = await played(
+    [
+      { main: true, files: app },
+      approve,
+      { main: true, files: { 'blog/views.py': 'a' }, expect: untouched },
+      dropsColumn,
+      {
+        main: true,
+        files: { 'requirements.txt': 'logins==2' },
+        expect: { status: 'awaiting', writes: copyWrites, card: 'drops `users.legacy`' },
+      },
+    ],
+    { plan: [line] },
+  );
+  expect(house.commands.works().map((work) => work.do)).toEqual(['plan', 'run', 'plan']);
+});
+
+test('a command that rejects a placeholder before it connects is not rehearsed', async () => {
+  const fixture = await played([{ jobs: ['apply-failed'] }]);
+  const schema = { is: 'read', changes: [], durationMs: 1 } as const;
+  fixture.house.commands.findings = [{ schema, unconnected: true }];
+  const card = ['failed before it connected', 'give the line a plain value'];
+  expect((await playStep(fixture, { ...mergeMigration, expect: { status: 'awaiting', card } } as Step)).wrong).toEqual(
+    [],
+  );
+});
+
+test('a reader of the pull request can get the rehearsal that was not possible', async () => {
+  const down = [{ provider: 'neon', on: 'GET /**', fail: { status: 503 }, times: 50 }];
+  const fixture = await played([
+    { open: 'feat', files: { 'sql/1_a.sql': 'a' } },
+    { merge: true, chaos: down, expect: { status: 'awaiting', comment: ['/lockkeeper cancel', '/lockkeeper retry'] } },
+    { comment: '/lockkeeper cancel $run', as: 'robin' },
+    dropsColumn,
+    { comment: '/lockkeeper retry $run', as: 'robin', expect: { status: 'awaiting', card: 'drops `users.legacy`' } },
+  ]);
+  expect(fixture.house.commands.works()).toHaveLength(1);
+});

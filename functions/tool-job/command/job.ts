@@ -68,6 +68,7 @@ export const commandJob: JobDriver<CommandWork> = {
         ...failure,
         ...(!isUnknown && { outputs: withEarlierValues(outputs, written, log) }),
         ...failed,
+        ...(hasOwnError && connections.isUnconnected() && { unconnected: true }),
         ...(hasOwnError && (await cause.explain(failure.message, end, failed?.migrations))),
         ...(await readDifference(end, durationMs)),
       });

@@ -62,6 +62,7 @@ export interface EndedCommand {
   readonly recordedEarlier?: readonly string[] | undefined;
   readonly failed?: FailedMigrations | undefined;
   readonly postgres?: PostgresError | undefined;
+  readonly unconnected?: true | undefined;
   readonly stored: CommandJobRecord;
 }
 
@@ -205,6 +206,7 @@ export async function describe(job: LineContext, ran: Ended): Promise<EndedComma
     }),
     problem,
     postgres: failure?.postgres,
+    unconnected: failure?.unconnected,
     warnings,
     stored: { ...stored, ...definedFields({ shownOutput: offer?.shownOutput }) },
   };

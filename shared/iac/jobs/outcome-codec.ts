@@ -187,6 +187,7 @@ const failure = z.object({
     })
     .optional(),
   postgres: postgresError.optional(),
+  unconnected: z.literal(true).optional(),
   schema: schemaRecord,
   planned: plan.optional(),
   drift: z.array(drift).optional(),

@@ -296,6 +296,8 @@ export interface ToolFailure {
   readonly migrations?: FailedMigrations;
   /** For a command: the database's error, which `message` words. */
   readonly postgres?: PostgresError;
+  /** For a command with `connects_to`: the job saw no connection to that server. */
+  readonly unconnected?: true;
   /** For a command: what it did to its database. */
   readonly schema?: SchemaRecord;
   /** The plan, if planning finished before the failure. */

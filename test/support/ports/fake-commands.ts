@@ -10,7 +10,9 @@ export interface FakeCommands {
   /** How the next jobs end, in order. Later ones succeed. */
   next: ((typeof commandEnds)[number] | { notRun: string[]; unfinished: string[]; recorded?: string[] })[];
   /** What the next jobs with `migrations` find in their database, in order. Later ones report nothing. */
-  findings: Pick<Extract<ToolOutcome, { did: 'applied' }>, 'schema' | 'unrecorded' | 'recordedEarlier'>[];
+  findings: (Pick<Extract<ToolOutcome, { did: 'applied' }>, 'schema' | 'unrecorded' | 'recordedEarlier'> & {
+    unconnected?: true;
+  })[];
   /** The variable whose value a command returns as each of its outputs. */
   relayed?: string;
   /** What the next jobs write to their output file, in order. Later ones write all outputs if they succeed, or else none. A list is written under one name. */

@@ -14,12 +14,15 @@ export interface ConnectionCheck {
   readonly variables: Readonly<Record<string, string>>;
   /** Defined once a connection has been refused, even if the command then exits with 0. */
   failure(): Failure | undefined;
+  /** Whether the command was seen neither to connect, nor to start a client that is not checked. */
+  isUnconnected(): boolean;
   /** For a command that exited with 0. Fails if it evidently left the server alone, and warns if that is unknown. */
   confirm(warn: (warning: ToolWarning) => void): Failure | undefined;
 }
 
 export function checkConnections(jobFolder: string, { connectsTo, command }: CommandWork): ConnectionCheck {
-  if (!connectsTo) return { variables: {}, failure: () => undefined, confirm: () => undefined };
+  if (!connectsTo)
+    return { variables: {}, failure: () => undefined, isUnconnected: () => false, confirm: () => undefined };
   const { environment } = command;
   const folder = join(jobFolder, 'connections');
   const preload = join(folder, 'preload.cjs');
@@ -27,6 +30,7 @@ export function checkConnections(jobFolder: string, { connectsTo, command }: Com
   const option = `--require ${JSON.stringify(preload)}`;
   const bin = join(folder, launcherFolder);
   const has = (file: string): boolean => existsSync(join(folder, file));
+  const isDelegated = (): boolean => has(delegatedFile) || uncheckedClient.test([command.text].flat().join(' '));
   mkdirSync(bin, { recursive: true });
   writeFileSync(join(bin, 'node'), nodeLauncher(bin, option), { mode: 0o700 });
   writeFileSync(join(folder, serversFile), JSON.stringify(servers));
@@ -41,10 +45,10 @@ export function checkConnections(jobFolder: string, { connectsTo, command }: Com
       PYTHONPATH: [folder, environment['PYTHONPATH']].filter(Boolean).join(':'),
     },
     failure: () => (has(refusedFile) ? { cause: 'apply-failed', message } : undefined),
+    isUnconnected: () => !has(reachedFile) && !isDelegated(),
     confirm(warn) {
       if (has(reachedFile)) return undefined;
-      const isDelegated = has(delegatedFile) || uncheckedClient.test([command.text].flat().join(' '));
-      if (has(unusedFile) && !isDelegated) return { cause: 'apply-failed', message: noConnection(connectsTo) };
+      if (has(unusedFile) && !isDelegated()) return { cause: 'apply-failed', message: noConnection(connectsTo) };
       warn({ code: 'TOOL_WARNING', message: noConnection(connectsTo) });
       return undefined;
     },

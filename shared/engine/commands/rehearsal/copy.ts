@@ -1,5 +1,6 @@
 /** The life of a rehearsal's copy. Only the holder of the line's claim calls this, so no password is reset under a running job. */
 
+import type { Step } from '../../../errors/advice.ts';
 import { requestOf } from '../../../errors/details.ts';
 import { LockkeeperError, ownAdviceOf, type Problem } from '../../../errors/error.ts';
 import type { Requeue } from '../../../model/run/lines/line-result.ts';
@@ -23,14 +24,19 @@ const longestWaitMs = 10 * 60_000;
 /** After a crash, the redelivery alone may use up that time. */
 const fewestSteps = 10;
 
-function waitFor({ ports, line }: RehearsalContext, seconds: number, why: string): Requeue | NoRehearsal {
+function waitFor(job: RehearsalContext, seconds: number, why: string): Requeue | NoRehearsal {
+  const { ports, line } = job;
   const waitedMs = ports.clock.now() + seconds * 1000 - (line.deferredSince ?? ports.clock.now());
   return waitedMs <= longestWaitMs || (line.attempt < fewestSteps && seconds * 1000 <= longestWaitMs)
     ? { later: seconds }
-    : noRehearsal(`the copy was not ready within ${longestWaitMs / 60_000} minutes`, why, applyAgain);
+    : noRehearsal(`the copy was not ready within ${longestWaitMs / 60_000} minutes`, why, ...startAgain(job));
 }
 
-const applyAgain = { verb: 'apply', first: 'fix the cause', to: 'start a new run, which rehearses' } as const;
+/** Unlike `apply`, both steps work as comments too. */
+const startAgain = ({ run }: RehearsalContext): Step[] => [
+  { verb: 'cancel', run: run.id, when: 'To get a rehearsal', first: 'fix the cause' },
+  { verb: 'retry', run: run.id, when: 'After that' },
+];
 
 /** A provider that fails must not fail the release. */
 export async function askProvider<T>(job: RehearsalContext, ask: () => Promise<T>): Promise<T | Requeue | NoRehearsal> {
@@ -48,7 +54,7 @@ export async function askProvider<T>(job: RehearsalContext, ask: () => Promise<T
       why,
       problem.message,
       ...ownAdviceOf(problem).filter((part) => typeof part === 'string'),
-      applyAgain,
+      ...startAgain(job),
     );
   }
 }
@@ -69,7 +75,7 @@ export async function advanceCopy(
       call,
     );
     if (step.is === 'waiting') return waitFor(job, step.seconds, `${capitalize(step.why)}.`);
-    if (step.is === 'unavailable') return noRehearsal(step.why, applyAgain);
+    if (step.is === 'unavailable') return noRehearsal(step.why, ...startAgain(job));
     const { host, pooledHost, port, password } = step.copy;
     logins[variable] = { host: pooled ? pooledHost : host, port, password };
     takenAt = step.copy.takenAt;

@@ -43,13 +43,8 @@ export function judgeRehearsal(
     if (!failingCauses.has(jobCauseOf(problem))) return noRehearsal('its job on the copy was interrupted', ...notes);
     if (job.ports.clock.now() >= record.expiresAt)
       return noRehearsal('the copy expired before its job ended', ...notes);
-    // With an IP allow list or a private network, production can be in reach while its copy is not.
-    const isRefused = ended.postgres?.file !== undefined || ended.postgres?.candidates !== undefined;
-    if (stored.schema?.is === 'unread' && !isRefused && jobCauseOf(problem) === 'apply-failed')
-      return noRehearsal(
-        `the command failed on the copy, which the job could not read: ${stored.schema.why}`,
-        ...notes,
-      );
+    const why = jobCauseOf(problem) === 'apply-failed' ? whyInconclusive(ended) : undefined;
+    if (why !== undefined) return noRehearsal(why, ...notes);
     return { is: 'failed', problem: failureOf(job, problem, ended) };
   }
   const { schema } = stored;
@@ -60,8 +55,22 @@ export function judgeRehearsal(
   );
 }
 
-const withheldNote = ({ withheld }: EndedRehearsal): string[] =>
-  withheld.length > 0 ? [`A rehearsal gets no other secrets, so it had a placeholder in ${listed(withheld)}.`] : [];
+/** Why a failure on the copy says nothing about the migrations. */
+function whyInconclusive({ postgres, unconnected, withheld, stored: { schema } }: EndedRehearsal): string | undefined {
+  if (postgres?.file !== undefined || postgres?.candidates !== undefined) return undefined;
+  // With an IP allow list or a private network, production can be in reach while its copy is not.
+  if (schema?.is === 'unread') return `the command failed on the copy, which the job could not read: ${schema.why}`;
+  const isUntouched = unconnected && !postgres && schema?.changes.length === 0;
+  return isUntouched && withheld.length > 0 ? 'the command failed before it connected to the copy' : undefined;
+}
+
+/** Empty if PostgreSQL gave the cause. */
+const withheldNote = ({ withheld, postgres }: EndedRehearsal): string[] =>
+  withheld.length > 0 && !postgres?.isCause
+    ? [
+        `The rehearsal had a placeholder instead of ${listed(withheld)}. If the program rejects that, and migrations do not need the secret, give the line a plain value for it.`,
+      ]
+    : [];
 
 function failureOf({ run, line, needs }: CommandContext, cause: Problem, ended: EndedRehearsal): Problem {
   const due = needs.filter(({ result }) => result?.status !== 'unchanged').map(({ spec }) => spec.id);
