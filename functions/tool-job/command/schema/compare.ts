@@ -74,7 +74,7 @@ function changesOf({ was, now }: Pair, comparison: Comparison): Change[] {
   return changes.length > 0 && isImplied(now, comparison.now, comparison) ? [] : changes;
 }
 
-const isInvalid = (object: CatalogObject | undefined): boolean => object?.kind === 'index' && object.isInvalid;
+const isInvalid = (object: CatalogObject | undefined): boolean => object?.kind === 'index' && object.isInvalid === true;
 
 function differences(was: CatalogObject, now: CatalogObject, comparison: Comparison): Change[] {
   const changes = renaming(was, now, comparison);

@@ -59,7 +59,7 @@ type OtherKind = Exclude<ObjectKind, 'table' | 'column' | 'function'>;
 interface Other extends Described {
   readonly kind: OtherKind;
   /** An index that queries cannot use, as a failed `CREATE INDEX CONCURRENTLY` leaves it. */
-  readonly isInvalid: boolean;
+  readonly isInvalid?: boolean;
 }
 
 export type CatalogObject = Table | Column | Routine | Other;
