@@ -11,7 +11,12 @@ const textOf = (length: number): z.ZodString =>
 
 const name = textOf(differenceLimits.nameLength);
 const count = z.int().nonnegative();
-const object = z.object({ kind: z.enum(objectKinds), name, rows: count.optional() });
+const object = z.object({
+  kind: z.enum(objectKinds),
+  name,
+  rows: count.optional(),
+  isComputed: z.literal(true).optional(),
+});
 
 const change = z.discriminatedUnion('is', [
   object.extend({ is: z.enum(['added', 'dropped', 'emptied', 'rewritten']) }),

@@ -1,6 +1,7 @@
 /** What each kind of migration reads as, on a real server. To try another version, put its `postgres` first on the PATH. */
 
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { isLoss } from '../../../../shared/model/schema/difference.ts';
 import { parseAddress } from '../../../../shared/platform/postgres/address.ts';
 import { readAfter, readBefore } from '../../../../shared/platform/postgres/catalog/snapshot.ts';
 import { lacksPostgres, query } from '../../../../test/support/postgres/neon.ts';
@@ -382,6 +383,15 @@ describe.skipIf(lacksPostgres('the comparison of catalogs'))('the catalog', () =
   ])('estimates the rows of a table that %s, without the counters', async (_, schema, rows) => {
     const [loss] = await migrate(schema, 'DROP TABLE t', { asAdmin: 'SELECT pg_stat_reset()' });
     expect((loss?.rows ?? 0) / rows).toBeCloseTo(1, 1);
+  });
+
+  test('loses nothing with a generated column', async () => {
+    const schema = 'CREATE TABLE t (a text, b text GENERATED ALWAYS AS (lower(a)) STORED, c text)';
+    const changes = await migrate(schema, 'ALTER TABLE t DROP b, DROP c');
+    expect(changes.map((change) => [change.name, isLoss(change)])).toEqual([
+      ['t.c', true],
+      ['t.b', false],
+    ]);
   });
 
   const hidden = 'ALTER TABLE t ENABLE ROW LEVEL SECURITY; GRANT SELECT ON t TO guest';

@@ -44,6 +44,7 @@ export interface Column extends Described {
   /** Unlike `type`, it stays when the type is renamed. */
   readonly typeId: string;
   readonly isRequired: boolean;
+  readonly isGenerated: boolean;
   /** A hash. */
   readonly default: string | null;
 }
@@ -97,7 +98,7 @@ const columns = `
     'class ' || attrelid AS within, 'class ' || attrelid AS owner, false AS "isImplied",
     concat(attidentity, ',', attgenerated, ',', attcollation) AS definition,
     format_type(atttypid, atttypmod) AS type, atttypid || '.' || atttypmod AS "typeId", attnotnull AS "isRequired",
-    ${hash('adbin')} AS default
+    attgenerated <> '' AS "isGenerated", ${hash('adbin')} AS default
   FROM pg_attribute JOIN pg_class c ON c.oid = attrelid LEFT JOIN pg_attrdef ON (adrelid, adnum) = (attrelid, attnum)
   WHERE relkind IN ('r', 'p') AND relnamespace IN ${ownSchemas} AND attnum > 0 AND NOT attisdropped`;
 
