@@ -129,6 +129,7 @@ const postgresError = z.object({
   table: text.optional(),
   column: text.optional(),
   constraint: text.optional(),
+  name: text.optional(),
 });
 
 const failure = z.object({

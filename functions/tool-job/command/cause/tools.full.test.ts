@@ -86,6 +86,11 @@ describe.skipIf(lacksPostgres('the causes of failed migrations'))('a failed migr
     expect(await runApp(app, around(badNotNull), url)).toMatchObject({ did: 'applied' });
   });
 
+  test.each(Object.entries({ drizzle, django }))('names the object that is missing, with %s', async (_, app) => {
+    const { message } = await runApp(app, around('ALTER TABLE users ADD embedding vector(3)'));
+    expect(message).toMatch(/42704, .* \(`vector`\)\./);
+  });
+
   test('names the file of a data migration that raises an exception', async () => {
     const raising = `from django.db import migrations
 def split(apps, editor):

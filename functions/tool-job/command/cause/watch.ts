@@ -96,7 +96,7 @@ function explainError(job: Job, tree: SourceTree, error: SeenError, { output, fa
     meaning: meaningOf(sqlstate),
     isCause,
     ...definedFields({ file, table: spelled(error.table), column: spelled(error.column) }),
-    ...definedFields({ constraint: spelled(error.constraint) }),
+    ...definedFields({ constraint: spelled(error.constraint), name: spelled(quotedObject(error)) }),
     ...(candidates.length > 0 && { candidates: candidates.slice(0, maxCandidates) }),
   };
   const described = describeError(postgres, atLogin ? 'login' : 'statement', candidates);
@@ -104,6 +104,10 @@ function explainError(job: Job, tree: SourceTree, error: SeenError, { output, fa
   const lacksHistory = isCause && isDuplicateObject(sqlstate) && isFirst;
   return { postgres, message: lacksHistory ? `${described} ${missingHistory}` : described };
 }
+
+/** Errors of class 42 are about objects and not about rows, and name theirs only in the message. */
+const quotedObject = ({ sqlstate, message, table, column, constraint }: SeenError): string | undefined =>
+  sqlstate.startsWith('42') && !(table ?? column ?? constraint) ? /"([^"]+)"/.exec(message ?? '')?.[1] : undefined;
 
 const isLoginError = (sqlstate: string): boolean => /^(?:28|3D|53300|57P03)/.test(sqlstate);
 

@@ -24,6 +24,7 @@ export function describeError(error: PostgresError, refused: Refused, candidates
   const names = (['table', 'column', 'constraint'] as const).flatMap((kind) =>
     error[kind] ? `${kind} ${quoted(error[kind])}` : [],
   );
+  if (error.name) names.push(quoted(error.name));
   const reason = `${sqlstate}, ${meaning}${names.length > 0 ? ` (${names.join(', ')})` : ''}.`;
   if (refused === 'own login') return `PostgreSQL refuses the job’s own connection to that database: ${reason}`;
   const what = refused === 'login' ? 'the connection' : foreignText(file ?? 'a statement');
