@@ -14,7 +14,7 @@ export const maxUnattendedRequests: number = 10;
 const schemaAdvice: Readonly<Record<SchemaFacts['causes'][number], string>> = {
   loss: 'If the loss is intended, change the rule to `then: review` on the default branch, and change it back after the release. Otherwise remove the migration.',
   unrehearsed:
-    'To get a migration rehearsed, release it through the upstream environment, or set `commands.rehearse` and fix what prevents it. To release it without that, change the rule to `then: review` on the default branch.',
+    'To get a migration rehearsed, release it through the upstream environment, or set `commands.rehearse` and fix what prevents it. If it was edited after the upstream ran it, restore that text, and put the change in a new migration. To release it without that, change the rule to `then: review` on the default branch.',
 };
 
 /** The error for a denied plan. Undefined if no rule denies it. */

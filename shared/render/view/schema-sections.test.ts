@@ -223,13 +223,13 @@ it('tells the age from now to a reader who has a clock', () => {
   const request = { ...requestOf({ evidence: [evidenceOf(read())] }), now: Date.parse('2026-03-03T07:00:00Z') };
 
   expect(JSON.stringify(forecastSections(request, plainText))).toContain(
-    '2026-03-01 06:30 UTC (2 days ago): `sql/2_drop.sql` took 1.7 s. No schema change.',
+    '2026-03-01 06:30 UTC (2 days ago): `sql/2_drop.sql` took 1.7 s. No schema change. Deleted or updated rows do not show.',
   );
 });
 
 describe('a receipt', () => {
   it.each<[Partial<LineReport>, string]>([
-    [{ schema: read() }, 'Line `migrate` took 1.7 s. No schema change.'],
+    [{ schema: read() }, 'Line `migrate` took 1.7 s. No schema change. Deleted or updated rows do not show.'],
     [{ status: 'failed', schema: read(bio) }, 'Line `migrate` failed after 1.7 s. It added `users.bio`.'],
     [
       { schema: { is: 'unread', why: 'the server refused' } },

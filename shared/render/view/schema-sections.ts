@@ -66,7 +66,7 @@ function sourceItems(
   { message }: Markup,
 ): string[] {
   const { changes, omitted = { changes: 0, losses: 0 } } = difference;
-  if (changes.length + omitted.changes === 0) return [`${lead} No schema change.`];
+  if (changes.length + omitted.changes === 0) return [`${lead} No schema change. Deleted or updated rows do not show.`];
   const others = changes.filter((change) => !isLoss(change) && change.is !== 'rewritten');
   const named = (report.listsAll ? others : others.slice(0, maxOthers)).map((change) =>
     message(schemaChangeText(change, wording)),

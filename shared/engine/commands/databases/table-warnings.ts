@@ -76,6 +76,7 @@ export const unseenWarnings = (unseen: readonly string[], own?: Problem): Proble
 const ifUnchanged = (line: string, run: Run): Step => ({
   ...recreateStep([line], run),
   when: 'If the line then stays unchanged',
+  to: 'run its command again',
 });
 
 /** For a command that succeeded, although its tool's table lacks some of the migrations. */

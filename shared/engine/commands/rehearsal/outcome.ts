@@ -81,7 +81,13 @@ function failureOf({ run, line, needs }: CommandContext, cause: Problem, ended: 
     ...advised(
       ...ownAdviceOf(cause),
       'If the migration is at fault, correct its file and merge that.',
-      { verb: 'retry', run: run.id, when: 'If the rows are at fault', first: 'correct them', to: 'take a new copy' },
+      {
+        verb: 'retry',
+        run: run.id,
+        when: 'If the database is at fault',
+        first: 'correct its rows or schema',
+        to: 'take a new copy',
+      },
       ...withheldNote(ended),
       due.length > 0 && `The copy also lacked the changes of ${listedLines(due)}.`,
       {
@@ -124,7 +130,9 @@ function forecastOf(
   } as const;
   return {
     evidence: [{ ...evidence, ...(notes.length > 0 && { warnings: notes }) }],
-    ...(skipped.total > 0 && { unrehearsed: { ...skipped, why: 'the tool skipped them on the copy' } }),
+    ...(skipped.total > 0 && {
+      unrehearsed: { ...skipped, why: `the tool skipped ${skipped.total === 1 ? 'it' : 'them'} on the copy` },
+    }),
   };
 }
 

@@ -73,7 +73,7 @@ const wordings: Wordings = {
   rewritten: (verdict, context) => {
     const which = verdict.conflicts.some(({ ran }) => ran.isUncertain) ? 'of which some' : 'that';
     return [
-      `changes migrations ${which} have already run: ${describeConflicts(verdict.conflicts)}.${whyKept(context)}`,
+      `${verdict.conflicts.every(({ is }) => is === 'older') ? 'adds a migration before those' : 'changes migrations'} ${which} have already run: ${describeConflicts(verdict.conflicts)}.${whyKept(context)}`,
       ...adviceOnRewrite(verdict, context),
     ];
   },

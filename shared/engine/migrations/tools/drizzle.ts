@@ -115,7 +115,7 @@ const staleTime: Check = ({ added, latestTimes }) => {
   const hidden = added.find((file) => isTimed(file) && Number(file.position) <= (latestTimes?.[file.folder] ?? -1));
   return (
     hidden && {
-      says: `may skip ${pathOf(hidden)}, because an earlier run’s journal had the time ${latestTimes?.[hidden.folder]}`,
+      says: `may skip ${pathOf(hidden)}, because its \`when\` is not above ${latestTimes?.[hidden.folder]}, which an earlier run’s journal had`,
       hint: 'If Drizzle’s table still has that `created_at`, correct it, or give the migration a later `when`.',
     }
   );

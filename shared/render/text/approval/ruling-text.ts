@@ -59,7 +59,9 @@ function rowsOf(effects: readonly EffectVerdict[], listsAll: boolean): VerdictRo
   return [...groups.values()].flatMap((group) => {
     const named = listsAll || group.length <= maxEqualRows ? group : group.slice(0, 1);
     return named.map(({ verdict, line, action = '', resource = '', reason }) => {
-      return { verdict, line, action, resource, more: group.length - named.length, reason };
+      // A line has one command, whose key is a digest.
+      const shown = action === 'run' && resource.startsWith('command:') ? '' : resource;
+      return { verdict, line, action, resource: shown, more: group.length - named.length, reason };
     });
   });
 }
