@@ -102,7 +102,7 @@ test.each(names)('each stopped state has its next step as a button, with %s', { 
   });
   const digest = (await newest()).digest ?? '';
   expect((await ui.get('changes', { digest })).groups[0]?.migrations?.files).toEqual([
-    { path: 'sql/1.sql', remark: 'new migration', text: '-- Unused\nDROP TABLE coupons;\n' },
+    { path: 'sql/1.sql', remark: 'new migration, not rehearsed', text: '-- Unused\nDROP TABLE coupons;\n' },
   ]);
   const { commits, effects } = await ui.get('approval', { digest });
   expect([commits?.commits[0]?.subject, effects]).toEqual([
