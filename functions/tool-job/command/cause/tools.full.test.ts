@@ -164,7 +164,7 @@ class Migration(migrations.Migration):
   test.each(Object.entries({ drizzle, django }))('explains tables without a history to %s', async (_, app) => {
     const { message } = await runApp(app, ['CREATE TABLE users (email text)', 'SELECT 2', 'SELECT 3']);
     expect(message).toMatch(
-      /0001_first.\w+: 42P07, a table or index already exists. The tool found no migration recorded/,
+      /0001_first.\w+: 42P07, a table or index already exists \(`users`\). The tool found no migration recorded/,
     );
   });
 
