@@ -69,9 +69,10 @@ it.skipIf(!['act', 'jq', 'postgres', pinnedGh].every(isInstalled))(
     project.merge('set-up');
     await ends(0, 'plan-production', host.started('push', 'lockkeeper-production-plan'));
 
-    // A failed migration shows the database's error in the log, and not in the comment.
+    // A failed migration shows the database's message in the log. The comment has only its code and the file.
     expect(await ends(1, 'preview', pushed(total('intger')))).toContain('type "intger" does not exist');
-    expect(host.comments()).toEqual([expect.not.stringContaining('intger')]);
+    expect(host.comments()).toEqual([expect.stringContaining('1700000000002_total.sql: 42704')]);
+    expect(host.comments()).toEqual([expect.not.stringContaining('"intger" does not exist')]);
     await ends(0, 'preview', pushed(total('integer')));
     expect(await columns()).toEqual(['id integer', 'total integer']);
 
