@@ -15,7 +15,7 @@ const object = z.object({
   kind: z.enum(objectKinds),
   name,
   rows: count.optional(),
-  isComputed: z.literal(true).optional(),
+  isGenerated: z.literal(true).optional(),
 });
 
 const change = z.discriminatedUnion('is', [

@@ -27,7 +27,7 @@ interface SchemaObject {
   /** PostgreSQL's estimate for its table, before the command. Absent if there is none. */
   readonly rows?: number;
   /** A generated column. Its values come from the other columns, so dropping it loses nothing. */
-  readonly isComputed?: true;
+  readonly isGenerated?: true;
 }
 
 /** `definition` stands for any change whose text may hold a literal. */
@@ -66,8 +66,8 @@ export interface UnreadSchema {
 
 export type SchemaRecord = SchemaDifference | UnreadSchema;
 
-export const isLoss = ({ is, kind, isComputed }: SchemaChange): boolean =>
-  is === 'emptied' || (is === 'dropped' && (kind === 'table' || (kind === 'column' && !isComputed)));
+export const isLoss = ({ is, kind, isGenerated }: SchemaChange): boolean =>
+  is === 'emptied' || (is === 'dropped' && (kind === 'table' || (kind === 'column' && !isGenerated)));
 
 export const countLosses = ({ changes, omitted }: SchemaDifference): number =>
   changes.filter(isLoss).length + (omitted?.losses ?? 0);

@@ -19,7 +19,7 @@ export interface LoggedRun extends LoggedFiles {
   readonly began: string;
   readonly at: string;
   readonly schema: SchemaRecord;
-  /** As in its migration record. */
+  /** The digest of the requirements and lock files that it ran with, for a tool whose packages bring migrations. */
   readonly packages?: string;
   /** The earlier entries are about another database. */
   readonly isFirst?: true;

@@ -15,6 +15,6 @@ export interface PostgresError {
   readonly table?: string;
   readonly column?: string;
   readonly constraint?: string;
-  /** For an error without those fields: what its message quotes, such as an index that exists already. */
+  /** The object that the server's message names, such as an index that exists already. Only without the three above. */
   readonly name?: string;
 }

@@ -213,8 +213,9 @@ function runsOf(line: LineReport, labels: readonly string[], report: ShownReport
   if (!schema) return earlier;
   const own = shownRun(subject, status === 'failed' ? 'failed after' : 'took', schema, labels);
   if (databaseDeleted) return [{ text: `${subject} ran on a database that was deleted again, so it left no change.` }];
-  const isUnforeseen = forecast || !report.decisions?.length ? unforeseenIn(forecast) : () => true;
-  const shower = report.decisions?.length ? 'The approval request' : 'The plan';
+  const wasAsked = Boolean(report.decisions?.length);
+  const isUnforeseen = forecast ? unforeseenIn(forecast) : () => wasAsked;
+  const shower = wasAsked ? 'The approval request' : 'The plan';
   const remark = (loss: SchemaChange): string | undefined =>
     isUnforeseen(loss) ? `${shower} did not show this loss.` : undefined;
   return [{ ...own, ...(own.source && { source: { ...own.source, remark } }) }, ...earlier];
@@ -229,11 +230,11 @@ const shownRun = (subject: string, verb: string, schema: SchemaRecord, labels: r
       };
 
 /** Only a forecast that covers every migration and names every loss can have missed one. */
-function unforeseenIn(forecast: SchemaForecast | undefined): (loss: SchemaChange) => boolean {
-  const differences = forecast?.evidence.map(({ difference }) => difference) ?? [];
+function unforeseenIn(forecast: SchemaForecast): (loss: SchemaChange) => boolean {
+  const differences = forecast.evidence.map(({ difference }) => difference);
   const foreseen = differences.flatMap(({ changes }) => changes.filter(isLoss));
   const total = differences.reduce((sum, difference) => sum + countLosses(difference), 0);
-  if (!forecast || forecast.unrehearsed || total > foreseen.length) return () => false;
+  if (forecast.unrehearsed || total > foreseen.length) return () => false;
   return ({ kind, name }) => !foreseen.some((loss) => loss.kind === kind && loss.name === name);
 }
 

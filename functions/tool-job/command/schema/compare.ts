@@ -30,8 +30,8 @@ export function compareCatalogs(before: Before, after: After, mask: Mask): Schem
 
 function findingOf(pair: Pair, what: Change, { was, now, partners, rows, mask }: Comparison): Finding {
   const [object, objects] = pair.now ? [pair.now, now] : [pair.was, was];
-  const computed = !pair.now && object.kind === 'column' && object.isGenerated && { isComputed: true as const };
-  const change = { kind: object.kind, name: fullName(object, objects, mask), ...what, ...computed };
+  const generated = !pair.now && object.kind === 'column' && object.isGenerated && { isGenerated: true as const };
+  const change = { kind: object.kind, name: fullName(object, objects, mask), ...what, ...generated };
   const lineage = lineageOf(object.kind === 'column' ? object.within : object.id, objects);
   const [table] = lineage;
   if (!table) return { change };

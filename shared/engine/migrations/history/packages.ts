@@ -6,7 +6,7 @@ import { filesIn, type LoggedRun, type SchemaLog } from '../../../model/schema/l
 import { filesMatching } from '../model/source-text.ts';
 import type { MigrationTool } from '../model/tool.ts';
 
-/** Digests of a line's package files. `before` is undefined unless its last attempt succeeded and recorded one. */
+/** Digests of a line's requirements and lock files. `before` is that of its last run, if that succeeded and stored one. */
 export interface PackageChange {
   readonly before: string | undefined;
   readonly now: string;
@@ -21,7 +21,7 @@ export function digestPackages(tree: SourceTree, root: string, tools: readonly M
 
 type Attempt = Pick<NonNullable<CommandRecord['last']>, 'migrations' | 'outcome'>;
 
-/** Undefined if the attempt before it on the same database has succeeded with the same packages. */
+/** Undefined if the line's last run on this database succeeded with these packages, or its tool has none. */
 export function packageChange(now: string | undefined, earlier: Attempt | undefined): PackageChange | undefined {
   const before = earlier?.outcome === 'succeeded' ? earlier.migrations?.packages : undefined;
   return now === undefined || now === before ? undefined : { before, now };

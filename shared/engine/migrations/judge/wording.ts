@@ -72,8 +72,11 @@ const wordings: Wordings = {
   ],
   rewritten: (verdict, context) => {
     const which = verdict.conflicts.some(({ ran }) => ran.isUncertain) ? 'of which some' : 'that';
+    const does = verdict.conflicts.every(({ is }) => is === 'older')
+      ? 'adds a migration before those'
+      : 'changes migrations';
     return [
-      `${verdict.conflicts.every(({ is }) => is === 'older') ? 'adds a migration before those' : 'changes migrations'} ${which} have already run: ${describeConflicts(verdict.conflicts)}.${whyKept(context)}`,
+      `${does} ${which} have already run: ${describeConflicts(verdict.conflicts)}.${whyKept(context)}`,
       ...adviceOnRewrite(verdict, context),
     ];
   },

@@ -111,7 +111,8 @@ interface Wanted extends Pick<PlannedMigrations, 'id' | 'pending' | 'packages'> 
 }
 
 function fromUpstream(context: ForecastContext, upstream: UpstreamLogs, wanted: Wanted): SchemaForecast {
-  const [{ environment, lines }, { id, pending, had }] = [upstream, wanted];
+  const { environment, lines } = upstream;
+  const { id, pending, had } = wanted;
   if (!lines) return withoutEvidence(listOf(context, pending), `the state of ${environment} could not be read`);
   const all = lines.map((line) => ({ id: line.id, ...findCoverage(line.log, { pending, had }) }));
   const involved = all.filter(({ gaps }) => pending.some((file) => gaps.get(file)?.is !== 'absent'));
