@@ -15,7 +15,7 @@ steps:
   - { command: approve $digest, as: robin }
   - main: true
     files: { db/b.sql: b, db/meta/_journal.json: '{"entries":[{"tag":"a","when":1},{"tag":"b","when":2}]}' }
-    expect: { status: awaiting, check: { says: [had the time 900] } }
+    expect: { status: awaiting, check: { says: [is not above 900] } }
   - { command: reject $digest, as: robin }
   - main: true
     files: { db/meta/_journal.json: '{"entries":[{"tag":"a","when":1},{"tag":"b","when":901}]}' }
