@@ -293,7 +293,7 @@ test('a command that rejects a placeholder before it connects is not rehearsed',
   const fixture = await played([{ jobs: ['apply-failed'] }]);
   const schema = { is: 'read', changes: [], durationMs: 1 } as const;
   fixture.house.commands.findings = [{ schema, unconnected: true }];
-  const card = ['failed before it connected', 'give the line a plain value'];
+  const card = ['the job saw no connection to the copy', 'give the line a plain value'];
   expect((await playStep(fixture, { ...mergeMigration, expect: { status: 'awaiting', card } } as Step)).wrong).toEqual(
     [],
   );
@@ -309,4 +309,16 @@ test('a reader of the pull request can get the rehearsal that was not possible',
     { comment: '/lockkeeper retry $run', as: 'robin', expect: { status: 'awaiting', card: 'drops `users.legacy`' } },
   ]);
   expect(fixture.house.commands.works()).toHaveLength(1);
+});
+
+test('a recheck takes no copy if the request had none', async () => {
+  const down = [{ provider: 'neon', on: 'GET /**', fail: { status: 503 }, times: 50 }];
+  const applied = { status: 'complete', questions: 1, requests: 0, warnings: [], ran: ['~ep-still-lake'] };
+  await played(
+    [
+      { ...mergeMigration, chaos: down, expect: { status: 'awaiting' } },
+      { ...approve, expect: applied },
+    ],
+    policyWith({ recheck: true }),
+  );
 });

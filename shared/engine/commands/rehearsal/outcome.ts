@@ -61,7 +61,9 @@ function whyInconclusive({ postgres, unconnected, withheld, stored: { schema } }
   // With an IP allow list or a private network, production can be in reach while its copy is not.
   if (schema?.is === 'unread') return `the command failed on the copy, which the job could not read: ${schema.why}`;
   const isUntouched = unconnected && !postgres && schema?.changes.length === 0;
-  return isUntouched && withheld.length > 0 ? 'the command failed before it connected to the copy' : undefined;
+  return isUntouched && withheld.length > 0
+    ? 'the command failed, and the job saw no connection to the copy'
+    : undefined;
 }
 
 /** Empty if PostgreSQL gave the cause. */
