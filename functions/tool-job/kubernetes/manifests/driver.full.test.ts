@@ -11,6 +11,23 @@ function definition(group: string): object {
   return object('apiextensions.k8s.io/v1/CustomResourceDefinition', `caches.${group}`, { spec });
 }
 
+/** Creates a CRD, and a kubectl that deletes it just before it lists that kind. */
+async function vanishingKind({ cluster, namespace }: Awaited<ReturnType<typeof openLineFixture>>) {
+  const group = `${namespace}.example.test`;
+  const isServed = async () => (await cluster.api.get(`/apis/${group}/v1`)) !== undefined;
+  await cluster.api.create('/apis/apiextensions.k8s.io/v1/customresourcedefinitions', definition(group));
+  await expect.poll(isServed, { timeout: 300_000 }).toBe(true);
+  const kubectl = `#!/bin/sh
+PATH=\${PATH#*:}
+case "$*" in get*caches.${group}*)
+  kubectl delete crd caches.${group} --ignore-not-found > /dev/null
+  while kubectl api-resources | grep -q ${group}; do :; done ;;
+esac
+exec kubectl "$@"
+`;
+  return { kubectl, isServed };
+}
+
 describe.skipIf(!hasCluster())('a manifests line in a real cluster', { timeout: 600_000 }, () => {
   it('plans a kustomization without creating anything, applies the saved plan, and returns its addresses', async () => {
     const line = await openLineFixture();
@@ -132,6 +149,29 @@ describe.skipIf(!hasCluster())('a manifests line in a real cluster', { timeout: 
     expect(kept?.[0]).toMatchObject({ address: `ConfigMap/${line.namespace}/copy` });
     expect((await line.names('configmaps')).filter((name) => name !== 'kube-root-ca.crt')).toEqual(['copy']);
     expect(await api.get(`/apis/rbac.authorization.k8s.io/v1/clusterroles/${line.namespace}`)).toBeUndefined();
+  });
+
+  it('finds its objects although someone deletes a CRD during the search', async () => {
+    const line = await openLineFixture();
+    const { state } = await line.apply([configMap('old')]);
+    await line.cluster.api.delete(line.path('configmaps/lockkeeper.shop'));
+    const { kubectl, isServed } = await vanishingKind(line);
+
+    const plan = await line.plan([configMap('new')], { kubectl, line: { recorded: state ?? {} } });
+
+    expect(summary(plan)).toContain('delete ConfigMap old');
+    expect(await isServed()).toBe(false);
+  });
+
+  it('removes its namespace although someone deletes a CRD while it is checked', async () => {
+    const line = await openLineFixture();
+    await line.apply([configMap('only')]);
+    const { kubectl, isServed } = await vanishingKind(line);
+
+    const plan = await line.plan([], { kubectl, work: { destroys: true } });
+
+    expect(summary(plan)).toContain(`delete Namespace ${line.namespace}`);
+    expect(await isServed()).toBe(false);
   });
 
   it('keeps a StatefulSet’s claims, and their namespace, although its policy deletes them', async () => {

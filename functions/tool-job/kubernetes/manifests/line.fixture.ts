@@ -13,6 +13,8 @@ interface Options {
   readonly meanwhile?: Parameters<JobFixture['job']>[1];
   /** The job loses the answer to this write, counted from 1, and reaches the cluster no more. */
   readonly diesAtWrite?: number;
+  /** A script that the job runs in place of kubectl. Its folder is the first on the PATH. */
+  readonly kubectl?: string;
 }
 
 type Outcome<Did> = Extract<ToolOutcome, { did: Did }>;
@@ -70,15 +72,18 @@ export async function openLineFixture(): Promise<LineFixture> {
   const [cluster, jobs, namespace] = [await testCluster(), openJobFixture(), uniqueName('manifests')];
   const path = (resource = '', group = 'api/v1'): string => `/${group}/namespaces/${namespace}/${resource}`;
 
-  function dyingAt(write: number): string {
+  function programsOf({ kubectl, diesAtWrite }: Options): string[] {
     const folder = join(jobs.folder, 'programs');
+    const script = diesAtWrite === undefined ? kubectl : dyingKubectl(folder, diesAtWrite);
+    if (script === undefined) return [];
     rmSync(folder, { recursive: true, force: true });
     mkdirSync(folder);
-    writeFileSync(join(folder, 'kubectl'), dyingKubectl(folder, write), { mode: 0o755 });
-    return folder;
+    writeFileSync(join(folder, 'kubectl'), script, { mode: 0o755 });
+    return [folder];
   }
 
-  const run: LineFixture['run'] = async (objects, { files, line, work, meanwhile, diesAtWrite } = {}) => {
+  const run: LineFixture['run'] = async (objects, options = {}) => {
+    const { files, line, work, meanwhile } = options;
     const source = await jobs.source(files ?? { 'k8s/all.yaml': objects.map((one) => stringify(one)).join('---\n') });
     const own: ClusterWork = {
       ...{ access: { kubeconfig: cluster.kubeconfig }, namespace, name: 'shop', manifests: 'k8s' },
@@ -87,7 +92,7 @@ export async function openLineFixture(): Promise<LineFixture> {
     };
     const root = { path: '.', name: `${own.namespace}/${own.name}`, varFiles: [] };
     const all = workOn(source, { tool: 'kubectl', do: 'plan-and-apply', root, cluster: own, ...work });
-    return jobs.job(all, meanwhile, { programs: diesAtWrite === undefined ? [] : [dyingAt(diesAtWrite)] });
+    return jobs.job(all, meanwhile, { programs: programsOf(options) });
   };
 
   async function ending<Did>(did: Did, ...job: Parameters<typeof run>): Promise<Outcome<Did>> {

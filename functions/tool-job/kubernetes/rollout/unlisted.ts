@@ -1,6 +1,6 @@
 /** Finds a line's objects by their marks, after its inventory or Helm's history has lost them. */
 
-import { parseKinds } from '../../../../shared/iac/kubernetes/kinds.ts';
+import { type Kinds, parseKinds } from '../../../../shared/iac/kubernetes/kinds.ts';
 import { managerNames } from '../../../../shared/iac/kubernetes/managed-fields.ts';
 import { type KubeObject, listAt, namespaceRef } from '../../../../shared/iac/kubernetes/object.ts';
 import { isOurNamespace } from '../../../../shared/iac/kubernetes/rollout/namespace-content.ts';
@@ -38,17 +38,22 @@ export const isRecordLost = ({ cluster: { recorded } }: Rollout, found: StateVer
 export const keptUncertain = (rollout: Rollout, object: KubeObject): KeptObject =>
   keptObject(rollout, object, 'it has the line’s mark, but may be a copy; delete it by hand if it is unused');
 
+const maxSearches = 3;
+
 /** Searches the whole cluster, or the line's namespace as far as the credentials are confined to it. Writes nothing. */
-export async function findUnlisted(rollout: Rollout, marks: Marks): Promise<Unlisted> {
+export async function findUnlisted(rollout: Rollout, marks: Marks, attempt = 1): Promise<Unlisted> {
   const { kubectl, cluster } = rollout;
   const served = await kubectl.call(['api-resources', '--no-headers', '--verbs=list,delete']);
-  const kinds = [...parseKinds(served.stdout.toString()).values()].filter((one) => !/^events\b/.test(one.resource));
+  const all = parseKinds(served.stdout.toString());
+  const kinds = [...all.values()].filter((one) => !/^events\b/.test(one.resource));
   if (kinds.length === 0) throw kubectl.failure('list the kinds that the cluster serves', served);
   const everywhere = await listMarked(rollout, marks, kinds, '--all-namespaces');
   const namespaced = kinds.filter((one) => one.namespaced);
   const home = everywhere.isWhole
     ? everywhere
     : await listMarked(rollout, marks, namespaced, `--namespace=${cluster.namespace}`);
+  if (!everywhere.isWhole && attempt < maxSearches && (await isAnyGone(rollout, all)))
+    return findUnlisted(rollout, marks, attempt + 1);
   const { live, forbidden } = await readObjects(kubectl, [...everywhere.refs, ...home.refs]);
   // A controller copies annotations to what it creates, as a Deployment's does to its ReplicaSets.
   const isWritten = (one: KubeObject): boolean => managerNames(one).includes(marks.manager);
@@ -64,6 +69,13 @@ export async function findUnlisted(rollout: Rollout, marks: Marks): Promise<Unli
     uncertain: marked.filter((one) => !isWritten(one) && !isChild(one)),
     unseen: isWhole ? [] : [unseenObjects(marks, everywhere.isWhole ? 'every kind' : denied)],
   };
+}
+
+/** kubectl lists nothing if one of the kinds is gone, as when someone deletes a CRD during the search. */
+async function isAnyGone({ kubectl }: Rollout, searched: Kinds): Promise<boolean> {
+  kubectl.forgetKinds();
+  const served = await kubectl.kinds();
+  return [...searched.keys()].some((kind) => !served.has(kind));
 }
 
 const unseenObjects = ({ annotation, value }: Marks, what: string): KeptObject => ({
