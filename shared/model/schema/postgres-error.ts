@@ -15,6 +15,6 @@ export interface PostgresError {
   readonly table?: string;
   readonly column?: string;
   readonly constraint?: string;
-  /** The object that the server's message names, such as an index that exists already. Only without the three above. */
+  /** The object that the server's message names, such as an index. Absent if `table`, `column` or `constraint` is set. */
   readonly name?: string;
 }

@@ -11,7 +11,7 @@ function definition(group: string): object {
   return object('apiextensions.k8s.io/v1/CustomResourceDefinition', `caches.${group}`, { spec });
 }
 
-/** Creates a CRD, and a kubectl that deletes it just before it lists that kind. */
+/** Creates a CRD. Returns a wrapper for kubectl that deletes the CRD just before the job lists its objects. */
 async function vanishingKind({ cluster, namespace }: Awaited<ReturnType<typeof openLineFixture>>) {
   const group = `${namespace}.example.test`;
   const isServed = async () => (await cluster.api.get(`/apis/${group}/v1`)) !== undefined;

@@ -1,5 +1,6 @@
 /** Finds a line's objects by their marks, after its inventory or Helm's history has lost them. */
 
+import { type Attempts, repeatUntil } from '../../../../shared/async/retry.ts';
 import { type Kinds, parseKinds } from '../../../../shared/iac/kubernetes/kinds.ts';
 import { managerNames } from '../../../../shared/iac/kubernetes/managed-fields.ts';
 import { type KubeObject, listAt, namespaceRef } from '../../../../shared/iac/kubernetes/object.ts';
@@ -38,10 +39,22 @@ export const isRecordLost = ({ cluster: { recorded } }: Rollout, found: StateVer
 export const keptUncertain = (rollout: Rollout, object: KubeObject): KeptObject =>
   keptObject(rollout, object, 'it has the line’s mark, but may be a copy; delete it by hand if it is unused');
 
-const maxSearches = 3;
+const searches: Attempts = { attempts: 3, pause: () => Promise.resolve() };
 
 /** Searches the whole cluster, or the line's namespace as far as the credentials are confined to it. Writes nothing. */
-export async function findUnlisted(rollout: Rollout, marks: Marks, attempt = 1): Promise<Unlisted> {
+export async function findUnlisted(rollout: Rollout, marks: Marks): Promise<Unlisted> {
+  const search = (): Promise<Search> => searchOnce(rollout, marks);
+  const { unlisted } = await repeatUntil(search, ({ isOutdated }) => !isOutdated, searches);
+  return unlisted;
+}
+
+interface Search {
+  readonly unlisted: Unlisted;
+  /** The cluster stopped serving a kind during the search. */
+  readonly isOutdated: boolean;
+}
+
+async function searchOnce(rollout: Rollout, marks: Marks): Promise<Search> {
   const { kubectl, cluster } = rollout;
   const served = await kubectl.call(['api-resources', '--no-headers', '--verbs=list,delete']);
   const all = parseKinds(served.stdout.toString());
@@ -52,8 +65,6 @@ export async function findUnlisted(rollout: Rollout, marks: Marks, attempt = 1):
   const home = everywhere.isWhole
     ? everywhere
     : await listMarked(rollout, marks, namespaced, `--namespace=${cluster.namespace}`);
-  if (!everywhere.isWhole && attempt < maxSearches && (await isAnyGone(rollout, all)))
-    return findUnlisted(rollout, marks, attempt + 1);
   const { live, forbidden } = await readObjects(kubectl, [...everywhere.refs, ...home.refs]);
   // A controller copies annotations to what it creates, as a Deployment's does to its ReplicaSets.
   const isWritten = (one: KubeObject): boolean => managerNames(one).includes(marks.manager);
@@ -64,14 +75,15 @@ export async function findUnlisted(rollout: Rollout, marks: Marks, attempt = 1):
   const namespaces = [...(await readObjects(kubectl, others.map(namespaceRef))).live.values()];
   const isWhole = served.exit === 0 && everywhere.isWhole && forbidden.size === 0;
   const denied = home.isWhole ? 'everything outside its namespace' : home.denied;
-  return {
+  const unlisted = {
     objects: [...objects, ...namespaces.filter((one) => isOurNamespace(one) && isWritten(one))],
     uncertain: marked.filter((one) => !isWritten(one) && !isChild(one)),
     unseen: isWhole ? [] : [unseenObjects(marks, everywhere.isWhole ? 'every kind' : denied)],
   };
+  return { unlisted, isOutdated: !everywhere.isWhole && (await isAnyGone(rollout, all)) };
 }
 
-/** kubectl lists nothing if one of the kinds is gone, as when someone deletes a CRD during the search. */
+/** `kubectl get a,b,c` fails whole if one of the kinds no longer exists, for example because its CRD was just deleted. */
 async function isAnyGone({ kubectl }: Rollout, searched: Kinds): Promise<boolean> {
   kubectl.forgetKinds();
   const served = await kubectl.kinds();
