@@ -27,6 +27,7 @@ import { type FakeClusters, fakeClusters } from '../ports/fake-clusters.ts';
 import { type FakeCommands, fakeCommands } from '../ports/fake-commands.ts';
 import { type FakeStacks, fakeStacks } from '../ports/fake-stacks.ts';
 import { secretStores } from '../ports/secret-stores.ts';
+import { countedKeys } from '../ports/test-keys.ts';
 import { type ClockedCloud, startTime } from './cloud.ts';
 import { handlersOf, webhookSecret } from './handlers.ts';
 import { createHarness, type Harness, type HarnessMode, storeLost } from './harness.ts';
@@ -117,6 +118,8 @@ export function createCloudHarness(cloud: ClockedCloud, options: CloudHarnessOpt
     clock,
     timing,
     registry: ops,
+    // Ciphertext can spell a short canary by chance. With shared keys, that would depend on which tests ran before.
+    keys: countedKeys(),
     overridePorts,
     deliver: (mail) => poller.deliver(mail),
   });
