@@ -31,7 +31,7 @@ it.each(restoringSteps.flatMap((where) => faults.map((fault) => ({ ...where, ...
       );
       const failure = await play(cloud, { ...scenario, steps }).then(() => undefined, String);
       if (failure?.includes('never triggered')) return expect(after).toBeGreaterThan(2);
-      expect(failure, `call ${after}`).toBeUndefined();
+      expect(failure, `call ${after}: ${failure}`).toBeUndefined();
     }
   },
 );

@@ -57,6 +57,19 @@ function ci({
   return { status, stdout, stderr, asked: calls.split('\n').slice(0, -1), last: stdout.trimEnd().split('\n').at(-1) };
 }
 
+/** Like {@link ci}, with the real Vitest and our reporter on one file of tests. */
+function ciWithVitest(source: string) {
+  const project = scratch();
+  writeFileSync(
+    join(project, 'vitest.config.mjs'),
+    `import { ciReporter } from '${join(root, 'test/ci-reporter.ts')}';
+    export default { test: { globals: true, reporters: ['minimal', ciReporter()] } };`,
+  );
+  writeFileSync(join(project, 'some.test.mjs'), source);
+  const vitest = `'${process.execPath}' '${join(root, 'node_modules/vitest/vitest.mjs')}'`;
+  return ci({ tests: `${vitest} run --root '${project}'` });
+}
+
 /** What a part runs, apart from installing and packing. */
 function checksOf(part: string): string[] {
   const { status, asked } = ci({ part });
@@ -104,26 +117,24 @@ describe('.ci/run', () => {
   });
 
   it('fails for each way in which Vitest skips a test, names those tests, and lists the file with its time', () => {
-    const project = scratch();
-    writeFileSync(
-      join(project, 'vitest.config.mjs'),
-      `import { ciReporter } from '${join(root, 'test/ci-reporter.ts')}';
-      export default { test: { globals: true, reporters: ['minimal', ciReporter()] } };`,
-    );
-    writeFileSync(
-      join(project, 'some.test.mjs'),
+    const { status, last, stdout } = ciWithVitest(
       `it('runs', () => {});
       describe.skipIf(true)('without a tool', () => { it('one', () => {}); });
       it('two', ({ skip }) => skip());
       it.todo('three');`,
     );
-    const vitest = `'${process.execPath}' '${join(root, 'node_modules/vitest/vitest.mjs')}'`;
-    const { status, last, stdout } = ci({ tests: `${vitest} run --root '${project}'` });
     expect({ status, last }).toEqual({ status: 1, last: '113 passed, 3 failed' });
     expect(stdout).toContain(
       'Skipped tests count as failed: 3\nsome.test.mjs > without a tool > one\nsome.test.mjs > two\nsome.test.mjs > three\n',
     );
     expect(stdout).toMatch(/The slowest test files\n +\d+ s {2}some\.test\.mjs\n/);
+  });
+
+  it('names each failed test in the summary, with its reason on one line', () => {
+    const { stdout } = ciWithVitest(
+      `it('runs', () => {}); it('breaks', () => { throw new Error('step 2:\\n  wrong'); });`,
+    );
+    expect(stdout.split('\nSummary after')[1]).toContain('\nFailed tests\nsome.test.mjs > breaks: step 2: wrong\n');
   });
 
   it('prints the fifteen slowest files, slowest first', () => {
