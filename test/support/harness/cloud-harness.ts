@@ -118,7 +118,8 @@ export function createCloudHarness(cloud: ClockedCloud, options: CloudHarnessOpt
     clock,
     timing,
     registry: ops,
-    // Ciphertext can spell a short canary by chance. With shared keys, that would depend on which tests ran before.
+    // A new nonce counter makes ciphertext independent of earlier tests. If ciphertext matches a short test secret
+    // by chance, the leak search then fails on every run.
     keys: countedKeys(),
     overridePorts,
     deliver: (mail) => poller.deliver(mail),
