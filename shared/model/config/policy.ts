@@ -111,6 +111,8 @@ export interface EnvironmentPolicy {
   readonly drift: DriftPolicy;
   /** Whether a pull request's preview may call HTTP hosts, verify manual steps and run tools. */
   readonly planOnPullRequest: boolean;
+  /** Generated workflows make that preview in a job of the pull request. */
+  readonly plansInCi?: true;
   /** If absent, infrastructure tools are not allowed. */
   readonly stacks?: StacksPolicy;
   /** If absent, the roles of `stacks` sign requests to AWS. */
