@@ -5,8 +5,8 @@ import type { LineReport } from '../../model/run/report.ts';
 import type { RowMarkup } from '../text/change-rows.ts';
 import { fileChangeOf, readableFields } from '../text/command-fields.ts';
 import { code, htmlCode, message, prose } from '../text/escape.ts';
-import { countOf } from '../text/group-changes.ts';
-import { changeLabel, count, fieldName, forcesText, replaceSymbol } from '../text/labels.ts';
+import { resourcesText } from '../text/group-changes.ts';
+import { changeLabel, fieldName, forcesText, replaceSymbol } from '../text/labels.ts';
 import { groupedChanges, omittedChanges } from '../text/planned-changes.ts';
 import { isHiddenPair, shownValueMarkup } from '../text/shown-value.ts';
 import { isWide } from '../text/values-hint.ts';
@@ -34,7 +34,7 @@ export function lineDetails(line: LineReport, room: number): string {
   const end = isWide(line) ? leadingItems(entries, room, bytesOfRows).length : entries.length;
   const rows = entries.slice(0, end).flat();
   const rest = end < entries.length ? ['', `… and ${omittedChanges(line, changes.slice(end))}`] : [];
-  const summary = `<summary>${htmlCode(line.id)}: ${changes.length === 0 ? 'notes' : count(countOf(changes), 'resource')}</summary>`;
+  const summary = `<summary>${htmlCode(line.id)}: ${changes.length === 0 ? 'notes' : resourcesText(changes)}</summary>`;
   const table = isBare
     ? ['', ...rows]
     : ['', '| Resource | Attribute | Before | After |', '|---|---|---|---|', ...rows];

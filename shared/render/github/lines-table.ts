@@ -3,7 +3,7 @@
 import { unreadNote } from '../../model/ledger/migration-record.ts';
 import { excludedStackNote, isSkippedStack, type LineReport, type RunReport } from '../../model/run/report.ts';
 import { code, message, prose } from '../text/escape.ts';
-import { countOf } from '../text/group-changes.ts';
+import { countOf, resourcesText } from '../text/group-changes.ts';
 import { count, isReplaced, lineStyle, lineType, type StatusStyle, statusStyles } from '../text/labels.ts';
 import { countByChangeType, groupedChanges, lineChanges } from '../text/planned-changes.ts';
 import type { Block } from '../text/shorten.ts';
@@ -64,7 +64,7 @@ const isNamedAbove = (line: LineReport, { status, approvalRequest }: RunReport):
 const isBareDeletion = ({ kind, fields }: LineReport['changes'][number]): boolean =>
   kind === 'delete' && fields.length === 0;
 
-const named = ({ changes }: LineReport): string => `${count(changes.length, 'resource')}, listed above`;
+const named = ({ changes }: LineReport): string => `${resourcesText(changes)}, listed above`;
 
 const changesOf = (line: LineReport): LineReport['changes'] =>
   line.changes.filter((change) => change.kind !== 'unchanged');

@@ -1,6 +1,7 @@
 /** Shortens the lists of a wide stack: equal changes become one entry. The report itself always lists each one. */
 import type { DriftItem } from '../../model/ledger/drift.ts';
 import type { ShownChange } from '../../model/op/resource.ts';
+import { count } from './labels.ts';
 
 /** An item that stands for `count` equal ones. */
 export type Grouped<T> = T & { readonly count?: number };
@@ -9,6 +10,9 @@ export type Grouped<T> = T & { readonly count?: number };
 const [maxUngrouped, minGroup] = [25, 5];
 
 export const isLong = ({ length }: readonly unknown[]): boolean => length > maxUngrouped;
+
+/** Terraform's address of an output, which no resource can have. */
+export const isOutput = ({ label }: { readonly label: string }): boolean => label.startsWith('output.');
 
 export interface Grouping<T> {
   labelOf(item: T): string;
@@ -35,7 +39,10 @@ export function groupEqual<T extends object>(items: readonly T[], by: Grouping<T
   const entries = (group: readonly T[]): Grouped<T>[] => {
     const [first] = group;
     if (!first || group.length < minGroup) return [...group];
-    const label = `${group.length} resources, such as ${by.labelOf(first)}`;
+    const example = by.labelOf(first);
+    const label = isOutput({ label: example })
+      ? `${example} and ${group.length - 1} more outputs`
+      : `${group.length} resources, such as ${example}`;
     return [{ ...by.relabel(first, label), count: group.length }];
   };
   const [singles, groups] = [false, true].map((isGroup) =>
@@ -58,9 +65,17 @@ export function resourceType(label: string): string {
 export const countOf = (entries: readonly Grouped<object>[]): number =>
   entries.reduce((sum, { count = 1 }) => sum + count, 0);
 
+/** Such as `13 resources and 64 outputs`. */
+export function resourcesText(entries: readonly Grouped<{ readonly label: string }>[]): string {
+  const outputs = countOf(entries.filter(isOutput));
+  const resources = countOf(entries) - outputs;
+  if (outputs === 0) return count(resources, 'resource');
+  return `${resources === 0 ? '' : `${count(resources, 'resource')} and `}${count(outputs, 'output')}`;
+}
+
 export const equalChanges: Grouping<ShownChange> = {
   labelOf: ({ label }) => label,
-  keyOf: ({ key: _key, label: _label, ...rest }) => rest,
+  keyOf: ({ key: _key, label, ...rest }) => [isOutput({ label }), rest],
   isDestructive: ({ kind, replaces, as }) => kind === 'delete' || replaces === true || as === 'forget',
   relabel: (change, label) => ({ ...change, label }),
 };

@@ -3,7 +3,7 @@
 import { defaultToolOf } from '../../iac/stack-tools.ts';
 import type { ShownChange } from '../../model/op/resource.ts';
 import type { LineReport, RunReport } from '../../model/run/report.ts';
-import { countOf, equalChanges, type Grouped, groupEqual } from './group-changes.ts';
+import { countOf, equalChanges, type Grouped, groupEqual, isOutput } from './group-changes.ts';
 import { isWorkloadField } from './labels.ts';
 
 /** In display order, most destructive first. */
@@ -72,9 +72,6 @@ function withoutOutputs(planned: readonly PlannedChange[]): readonly PlannedChan
   const resources = planned.filter((change) => !isOutput(change));
   return resources.length > 0 ? resources : planned;
 }
-
-/** Terraform's address of an output, which no resource can have. */
-export const isOutput = ({ label }: Pick<PlannedChange, 'label'>): boolean => label.startsWith('output.');
 
 /** Omits types with a count of zero. */
 export function countByChangeType(planned: readonly PlannedChange[]): [ChangeType, number][] {

@@ -26,8 +26,8 @@ import { overwritesTitle, overwriteText } from '../text/approval/overwrite-text.
 import { isRejectedPreview, liftTexts, objectionTexts, placeText, reviewTexts } from '../text/approval/review-text.ts';
 import { shortageText } from '../text/approval/shortage-text.ts';
 import { earlierCommitsText, unreleasedText } from '../text/approval/unreleased-text.ts';
-import { countOf } from '../text/group-changes.ts';
-import { count, formatUtc } from '../text/labels.ts';
+import { resourcesText } from '../text/group-changes.ts';
+import { formatUtc } from '../text/labels.ts';
 import { listedChanges } from '../text/planned-changes.ts';
 import { leftOutText } from '../text/run/left-out.ts';
 import { effectOf, removalOf } from '../text/run/outcome.ts';
@@ -151,7 +151,7 @@ function destroyedSection(report: ReadReport, type: keyof typeof destroyed, { na
   const { verb, ...heading } = destroyed[type];
   const changes = listedChanges(report).filter((change) => change.type === type);
   return listSection(
-    { ...heading, importance, title: `${verb} ${count(countOf(changes), 'resource')}` },
+    { ...heading, importance, title: `${verb} ${resourcesText(changes)}` },
     changes.map(({ label, line, needsLine, count }) => ({
       text: `${name(label)}${needsLine ? ` (line ${name(line)})` : ''}`,
       count,

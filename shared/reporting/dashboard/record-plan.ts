@@ -8,7 +8,7 @@ import type { RunLine } from '../../model/run/lines/run-line.ts';
 import { firstCause, isLeftOut } from '../../model/run/on-failure.ts';
 import { isDashboardRun, type Run, runScope } from '../../model/run/run.ts';
 import { overwriteText } from '../../render/text/approval/overwrite-text.ts';
-import { isOutput } from '../../render/text/planned-changes.ts';
+import { isOutput } from '../../render/text/group-changes.ts';
 import type { BasePorts, Ports } from '../../runtime/ports.ts';
 import { type FailedPreview, isOlder, type Pending, type Row, type Source } from '../../store/dashboard/row.ts';
 import { type RowAddress, updateRow, withoutUndefined } from '../../store/dashboard/row-store.ts';

@@ -3,7 +3,7 @@ import { type Effect, isWrite } from '../../model/approval/effect.ts';
 import { firstCause } from '../../model/run/on-failure.ts';
 import type { Run } from '../../model/run/run.ts';
 import type { KnownResource } from '../../model/scan/scanned-line.ts';
-import { isOutput } from '../../render/text/planned-changes.ts';
+import { isOutput } from '../../render/text/group-changes.ts';
 import type { DashboardPorts } from '../../store/dashboard/issue-item.ts';
 import {
   type Drift,

@@ -12,8 +12,8 @@ import {
 import type { RunReport } from '../../../model/run/report.ts';
 import { commitName } from '../commit-text.ts';
 import { plain } from '../escape.ts';
+import { isOutput } from '../group-changes.ts';
 import { count } from '../labels.ts';
-import { isOutput } from '../planned-changes.ts';
 import type { ShownReport } from '../shown-report.ts';
 import { isToolLine } from '../values-hint.ts';
 import { holdAdvice, targetTexts } from './rollback-context.ts';
