@@ -11,6 +11,8 @@ export interface RowMarkup extends Omit<ValueMarkup, 'longest'> {
   readonly strong: (text: string) => string;
   /** Starts an attribute's row below its change. */
   readonly indent: string;
+  /** For a channel with more room than a card has. */
+  readonly limits?: typeof fieldLimits;
 }
 
 const styles: Readonly<Record<ChangeType, readonly [glyph: string, verb: string]>> = {
@@ -62,7 +64,8 @@ function fieldsText(change: PlannedChange, markup: RowMarkup, used: number): str
     .toSorted((one, other) => Number(isSameVariable(one)) - Number(isSameVariable(other)));
   const parts: string[] = [];
   for (const field of fields) {
-    const { longest, most, room } = isWorkloadField(field) || change.type === 'run' ? longLimits : fieldLimits;
+    const { longest, most, room } =
+      markup.limits ?? (isWorkloadField(field) || change.type === 'run' ? longLimits : fieldLimits);
     const part = fieldText(field, change, { ...markup, longest });
     if (parts.length >= most || used + [...parts, part].join(markup.indent).length > room) break;
     parts.push(part);
