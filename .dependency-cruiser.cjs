@@ -63,7 +63,7 @@ const layers = {
   'functions/cli':
     'model runs output checkout selectors ci github-settings backends plugins secrets init doctor drift queries * commands command-specs . action',
   'functions/cli/backends': '.',
-  'functions/cli/backends/local': 'lock migration state workers identity postgres',
+  'functions/cli/backends/local': 'lock migration state workers identity postgres review',
   'functions/cli/checkout': 'git . project pull-requests',
   'functions/cli/commands': '. approval release inspection servers setup',
   'functions/cli/doctor': '. ci installation',

@@ -138,7 +138,7 @@ export const verbs = {
   'state-init': {
     command: 'state init',
     selects: 'nothing',
-    flags: ['github', 'replace', 'force', 'new-password', 'output'],
+    flags: ['github', 'replace', 'force', 'new-password', 'review-role', 'output'],
     inJob: { refused: 'no job should have the URL of the database’s owner' },
   },
   'state-copy': {

@@ -6,6 +6,7 @@ import { tryParseObject } from '../../../shared/json/json-value.ts';
 /** All that a role needs to open the state. The URL holds its certificates. */
 export interface StateSecret {
   readonly url: string;
+  /** Empty for the review role. */
   readonly key: string;
 }
 

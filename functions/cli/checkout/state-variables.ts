@@ -21,6 +21,20 @@ export function stateSecretIn(environment: Environment, name: string = stateVari
   return text ? parseStateSecret(text, name) : undefined;
 }
 
+/** Whether `LOCKKEEPER_STATE` is the review role's, which alone has no key. @throws LockkeeperError STATE_DATABASE */
+export const isReviewSecret = (environment: Environment, name: string = stateVariable): boolean =>
+  stateSecretIn(environment, name)?.key === '';
+
+/** @throws LockkeeperError STATE_ROLE */
+export function refuseReviewRole(environment: Environment, name: string = stateVariable): void {
+  if (!isReviewSecret(environment, name)) return;
+  throw codedError(
+    'STATE_ROLE',
+    `${name} is the review role’s secret, which can only plan a protected environment. Nothing was changed.`,
+    `For this command, set ${name} to the text of production.secret or preview.secret.`,
+  );
+}
+
 /** The URL and key, from either form. @throws LockkeeperError STATE_DATABASE if both forms are set and differ. */
 export function stateAccessIn(environment: Environment, name: string = stateVariable): Partial<StateSecret> {
   const [url, key] = ['URL', 'KEY'].map((part) => environment[`${name}_${part}`]?.trim() || undefined);

@@ -1,4 +1,4 @@
-import { roleSides } from '../../../shared/table/side.ts';
+import { databaseRoles } from '../../../shared/table/side.ts';
 import { type CommandSpec, flag, repeatable, required } from './spec.ts';
 
 export const stateCommands = {
@@ -8,7 +8,8 @@ export const stateCommands = {
       'Asks for the administrator’s URL, or reads LOCKKEEPER_STATE_URL. Needs LOCKKEEPER_STATE_KEY if the database has state. Writes each role’s secret to a file, and offers to set up GitHub with gh. Safe to repeat.',
     options: [
       flag('-o, --output <folder>', 'folder for the secrets (default: state-secrets in the state folder)'),
-      flag('--new-password <role>', 'replace the role’s password and end its sessions').choices(roleSides),
+      flag('--review-role', 'also create a role that can only plan protected environments, as before a merge'),
+      flag('--new-password <role>', 'replace the role’s password and end its sessions').choices(databaseRoles),
       flag(
         '--force',
         'give production a newly protected environment although the preview role has its ledger, or replace a password without the key',

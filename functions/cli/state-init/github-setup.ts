@@ -2,7 +2,7 @@
 
 import { usageError } from '../../../shared/errors/error.ts';
 import type { PasswordTimes } from '../../../shared/platform/postgres/roles/logins.ts';
-import type { RoleSide } from '../../../shared/table/side.ts';
+import type { DatabaseRole } from '../../../shared/table/side.ts';
 import { earlierSecretRemedy, settingsFindings } from '../doctor/ci/github-settings.ts';
 import { workflowFindings } from '../doctor/ci/github-workflow.ts';
 import { type CurrentSecrets, checksumOf } from '../doctor/ci/secret-parts.ts';
@@ -36,11 +36,12 @@ export interface GithubTarget {
 
 export interface GithubSetup extends GithubTarget {
   /** The values that are at hand, by the secret's name. */
-  readonly state: Readonly<Record<RoleSide, Readonly<Record<string, string>>>>;
+  readonly state: Readonly<Record<DatabaseRole, Readonly<Record<string, string>>>>;
+  readonly hasReviewRole: boolean;
   /** The roles were just created, so a secret that GitHub already has is not theirs. */
   readonly created: boolean;
   /** Roles that existed before, and have a new password. */
-  readonly renewed: readonly RoleSide[];
+  readonly renewed: readonly DatabaseRole[];
   readonly passwordTimes: PasswordTimes;
   readonly current: CurrentSecrets;
   readonly replace: boolean;

@@ -24,7 +24,7 @@ import { parseKeySecret } from '../../../shared/secrets/keys.ts';
 import { isLive, type Lease } from '../../../shared/store/lease/lease.ts';
 import type { IsProtected } from '../../../shared/store/sides/sort-state.ts';
 import { scopeText } from '../../../shared/table/keys.ts';
-import { type RoleSide, roleSides } from '../../../shared/table/side.ts';
+import { type DatabaseRole, type RoleSide, roleSides } from '../../../shared/table/side.ts';
 import { checkKeys, readStateKey, stateKeys } from '../backends/local/postgres/open.ts';
 import { formatStateKey, type KeySecrets } from '../backends/state-key.ts';
 import type { Context } from '../model/context.ts';
@@ -52,7 +52,7 @@ function portableUrl({ url, certificates }: Administrator): string {
   return isOutside ? withTlsFiles(url, certificates) : url;
 }
 
-function newLogin(admin: Administrator, side: RoleSide): { url: string; script: string } {
+export function newLogin(admin: Administrator, side: DatabaseRole): { url: string; script: string } {
   const { logins, context } = admin;
   const password = newPassword();
   context.redactor.register(password, 'LOCKKEEPER_STATE_URL');

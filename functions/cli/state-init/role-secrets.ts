@@ -5,11 +5,12 @@ import { advised, type Step } from '../../../shared/errors/advice.ts';
 import { hasCode, orUndefined, type Problem, usageError } from '../../../shared/errors/error.ts';
 import { ulids } from '../../../shared/platform/ids.ts';
 import { addressText, parseAddress, withoutTlsFiles, withTlsFiles } from '../../../shared/platform/postgres/address.ts';
-import { openPostgres, type PostgresDatabase } from '../../../shared/platform/postgres/database.ts';
-import { disconnectScript } from '../../../shared/platform/postgres/roles/logins.ts';
+import { openPostgres } from '../../../shared/platform/postgres/database.ts';
+import { disconnectScript, roleName } from '../../../shared/platform/postgres/roles/logins.ts';
+import type { Statements } from '../../../shared/platform/postgres/statements.ts';
 import { postgresTable } from '../../../shared/platform/postgres/table.ts';
 import { keysOf } from '../../../shared/secrets/key-ring.ts';
-import { type RoleSide, roleSides } from '../../../shared/table/side.ts';
+import { type DatabaseRole, type RoleSide, roleSides } from '../../../shared/table/side.ts';
 import { checkKeys } from '../backends/local/postgres/open.ts';
 import { parseStateKey } from '../backends/state-key.ts';
 import { formatStateSecret, type StateSecret } from '../checkout/state-secret.ts';
@@ -65,7 +66,7 @@ async function opensSameDatabase({ database, certificates }: Administrator, url:
   }
 }
 
-const instanceOf = async ({ query }: PostgresDatabase): Promise<string> =>
+export const instanceOf = async ({ query }: Statements): Promise<string> =>
   JSON.stringify(await query('SELECT current_database(), extract(epoch FROM pg_postmaster_start_time())::text'));
 
 /** For each role whose saved secret still names the database that this one was copied from. */
@@ -85,8 +86,8 @@ export const otherDatabaseWarnings = (admin: Administrator, current: RoleSecrets
   });
 
 /** A role's name has a random part, so it also tells states apart. */
-const isOfRole = ({ logins }: Administrator, side: RoleSide, { url }: StateSecret): boolean =>
-  url === '' || orUndefined(() => parseAddress(url))?.user.startsWith(logins.names[side]) === true;
+export const isOfRole = ({ logins }: Administrator, side: DatabaseRole, { url }: StateSecret): boolean =>
+  url === '' || orUndefined(() => parseAddress(url))?.user.startsWith(roleName(logins, side)) === true;
 
 const savedSecrets = (admin: Administrator, side: RoleSide, given: StateSecret | undefined): StateSecret[] =>
   [given, readSecretFile(secretFile(admin.folder, side)), readPairFile(pairFile(admin.folder, side))].filter(
@@ -111,14 +112,16 @@ async function currentKey(
   return undefined;
 }
 
-export const missingKeyStep = (side: RoleSide): Step => ({
+export const missingKeyStep = (side: DatabaseRole): Step => ({
   verb: 'state-init',
   flags: { 'new-password': side },
-  first: `set LOCKKEEPER_STATE to the role’s latest secret, or put its LOCKKEEPER_STATE_KEY in ${side}.env`,
+  ...(side !== 'review' && {
+    first: `set LOCKKEEPER_STATE to the role’s latest secret, or put its LOCKKEEPER_STATE_KEY in ${side}.env`,
+  }),
 });
 
 /** @throws LockkeeperError USAGE if a new password would go into the file of another state. */
-export function assertOwnFile(admin: Administrator, side: RoleSide): void {
+export function assertOwnFile(admin: Administrator, side: DatabaseRole): void {
   const saved = readSecretFile(secretFile(admin.folder, side));
   if (saved && !isOfRole(admin, side, saved)) assertAbsent(secretFile(admin.folder, side));
 }

@@ -1,14 +1,14 @@
 /** Each role's secrets go to files and never to the terminal, whose output a CI host would keep. */
 import { existsSync, mkdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { parseEnv } from 'node:util';
 import { usageError } from '../../../shared/errors/error.ts';
 import { createFile, replaceFile, writing } from '../../../shared/platform/write-file.ts';
-import type { RoleSide } from '../../../shared/table/side.ts';
+import type { DatabaseRole, RoleSide } from '../../../shared/table/side.ts';
 import { formatStateSecret, parseStateSecret, type StateSecret } from '../checkout/state-secret.ts';
 
 /** Holds the value of `LOCKKEEPER_STATE`. */
-export const secretFile = (folder: string, side: RoleSide): string => join(folder, `${side}.secret`);
+export const secretFile = (folder: string, side: DatabaseRole): string => join(folder, `${side}.secret`);
 
 /** Holds the same as `LOCKKEEPER_STATE_URL` and `LOCKKEEPER_STATE_KEY`. */
 export const pairFile = (folder: string, side: RoleSide): string => join(folder, `${side}.env`);
@@ -17,13 +17,15 @@ export const pairFile = (folder: string, side: RoleSide): string => join(folder,
 const assignment = (name: string, value: string): string => `${name}='${value}'\n`;
 const urlLine = (url: string): string => assignment('LOCKKEEPER_STATE_URL', url.replaceAll("'", '%27'));
 
+const sideFiles = ['preview.env', 'production.env', 'preview.secret', 'production.secret'];
+
 /** Creates the folder, and keeps git from adding the files. */
-export function prepareFolder(folder: string): void {
+export function prepareFolder(folder: string, names: readonly string[] = sideFiles): void {
   writing(folder, () => {
     const isNew = mkdirSync(folder, { recursive: true, mode: 0o700 }) !== undefined;
     const file = join(folder, '.gitignore');
     const before = existsSync(file) ? readFileSync(file, 'utf8') : '';
-    const rules = isNew ? ['*'] : ['/preview.env', '/production.env', '/preview.secret', '/production.secret'];
+    const rules = isNew ? ['*'] : names.map((name) => `/${name}`);
     const lines = before.split(/\r?\n/);
     if (lines.includes('*') || rules.every((rule) => lines.includes(rule))) return;
     replaceFile(file, `${before.replace(/[^\n]$/, '$&\n')}${rules.join('\n')}\n`);
@@ -52,9 +54,9 @@ export function replaceUrlInFile(file: string, url: string): void {
   });
 }
 
-export function writeSecretFile(folder: string, side: RoleSide, secret: StateSecret): void {
+export function writeSecretFile(folder: string, side: DatabaseRole, secret: StateSecret): void {
   const file = secretFile(folder, side);
-  prepareFolder(folder);
+  prepareFolder(folder, side === 'review' ? [basename(file)] : sideFiles);
   writing(file, () => replaceFile(file, `${formatStateSecret(secret)}\n`, 0o600));
 }
 

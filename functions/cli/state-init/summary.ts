@@ -25,6 +25,8 @@ export interface InitSummary {
   readonly files: Partial<Record<RoleSide, string>>;
   /** The files that hold a current `LOCKKEEPER_STATE`. */
   readonly secretFiles: Partial<Record<RoleSide, string>>;
+  /** Only if the state has a review role. `file` is set if it got a password. */
+  readonly review?: { readonly role: string; readonly password: 'first' | 'replaced' | 'kept'; readonly file?: string };
   readonly hasCertificates: boolean;
   /** `state` was added to the policy file. */
   readonly declared: boolean;
@@ -71,6 +73,7 @@ export function initResult(
         roleRows(summary),
         fileRows(summary),
         checked ? githubRows(checked.repository, checked.checks, screen) : uploadRows(summary, variables),
+        wrapped(reviewRows(summary, checked !== undefined)),
         wrapped(summary.requirements),
         wrapped(closingRows(summary)),
         problems.length > 0 ? [findingsText(problems, screen).trimEnd()] : [],
@@ -80,22 +83,26 @@ export function initResult(
   };
 }
 
-function roleRows({ database, roles, created, environments }: InitSummary): string[] {
+function roleRows({ database, roles, created, environments, review }: InitSummary): string[] {
   const uses = {
     preview: 'unprotected environments',
     production: environments?.join(', ') ?? 'protected environments',
   };
   const width = Math.max(...roleSides.map((side) => roles[side].length));
-  const title = created ? `Created two roles in ${database}:` : `The state in ${database} has two roles:`;
+  const title = created
+    ? `Created two roles in ${database}:`
+    : `The state in ${database} has ${review ? 'these' : 'two'} roles:`;
   return [title, ...roleSides.map((side) => `  ${roles[side].padEnd(width)}  for ${uses[side]}`)];
 }
 
-function fileRows({ created, files, secretFiles, hasCertificates }: InitSummary): string[] {
+function fileRows({ created, files, secretFiles, hasCertificates, review }: InitSummary): string[] {
   const renewed = Object.keys(files);
   const change =
     renewed.length > 0
       ? `The old password of ${renewed.join(' and ')} no longer works. Keys were not changed.`
-      : 'Their grants are up to date. Passwords and keys were not changed.';
+      : review?.password === 'replaced'
+        ? 'Their passwords and keys were not changed.'
+        : 'Their grants are up to date. Passwords and keys were not changed.';
   const list = (title: string, paths: InitSummary['files']): string[] =>
     Object.keys(paths).length > 0 ? [title, ...Object.values(paths).map((path) => `  ${path}`)] : [];
   return [
@@ -106,6 +113,21 @@ function fileRows({ created, files, secretFiles, hasCertificates }: InitSummary)
     ),
     ...list('For jobs that read LOCKKEEPER_STATE_URL and LOCKKEEPER_STATE_KEY instead:', files),
   ];
+}
+
+function reviewRows({ review }: InitSummary, isAtGithub: boolean): string[] {
+  if (!review) return [];
+  const { role, password, file } = review;
+  const use = 'It only plans protected environments, and has no key.';
+  if (file === undefined) return [`The review role is ${role}. ${use}`];
+  const change =
+    password === 'first' ? `Created the review role ${role}.` : `The review role ${role} has a new password.`;
+  const upload = [
+    'For pull requests, give it to the job of each environment that has `plan_on_pull_request: ci`:',
+    `  gh secret set --env lockkeeper-production-review ${stateVariable} < ${shellQuote(file)}`,
+    'On GitLab, add a masked variable with the environment scope lockkeeper-production-review/*.',
+  ];
+  return [`${change} ${use} Its LOCKKEEPER_STATE is in:`, `  ${file}`, ...(isAtGithub ? [] : upload)];
 }
 
 const githubRows = (repository: string, checks: readonly SpelledFinding[], screen: Screen): string[] =>

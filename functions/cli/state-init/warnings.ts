@@ -83,7 +83,7 @@ export async function probeRoles(urls: NewUrls, secrets: RoleSecrets): Promise<P
   return faults;
 }
 
-const allowLogin =
+export const allowLogin =
   'Add the role to the pooler’s list of users, or to the server’s pg_hba.conf. If the role has expired, extend it with ALTER ROLE … VALID UNTIL.';
 
 async function probeRole(side: RoleSide, url: string): Promise<Problem[]> {

@@ -9,17 +9,18 @@ import {
   readLogins,
   readPasswordTimes,
 } from '../../../../shared/platform/postgres/roles/logins.ts';
-import { type RoleSide, roleSides } from '../../../../shared/table/side.ts';
+import { type DatabaseRole, type RoleSide, roleSides } from '../../../../shared/table/side.ts';
 import type { CommandResult } from '../../../queries/result.ts';
 import { declareState } from '../../checkout/project/declare-state.ts';
-import type { StateSecret } from '../../checkout/state-secret.ts';
+import { readPolicyFile } from '../../checkout/project/policy-file.ts';
+import { formatStateSecret, type StateSecret } from '../../checkout/state-secret.ts';
 import {
   registerStateSecrets,
   stateSecretIn,
   stateVariable,
   unwrapStateVariables,
 } from '../../checkout/state-variables.ts';
-import type { CurrentSecrets } from '../../doctor/ci/secret-parts.ts';
+import { type CurrentSecrets, checksumOf } from '../../doctor/ci/secret-parts.ts';
 import type { Context } from '../../model/context.ts';
 import type { Input } from '../../model/input.ts';
 import { createPrompt } from '../../output/prompt.ts';
@@ -28,6 +29,7 @@ import { assignEnvironments, protectionIn, readProject } from '../../state-init/
 import { chooseGithub, type GithubFlags, githubOutcome } from '../../state-init/github-step.ts';
 import { type Administrator, createRoles, type NewUrls, replacePassword } from '../../state-init/init-roles.ts';
 import { vendorRequirements, workflowVariables } from '../../state-init/requirements.ts';
+import { checkReviewRequest, type ReviewRole, setUpReviewRole } from '../../state-init/review-role.ts';
 import {
   assertKeyAvailable,
   assertOwnFile,
@@ -48,7 +50,7 @@ import {
 } from '../../state-init/warnings.ts';
 
 type InitInput = Input<never, 'output' | 'secretFrom'> &
-  GithubFlags & { readonly force?: boolean; readonly newPassword?: RoleSide };
+  GithubFlags & { readonly force?: boolean; readonly newPassword?: DatabaseRole; readonly reviewRole?: boolean };
 
 interface Done extends Pick<InitSummary, 'created' | 'divided' | 'environments'> {
   readonly urls: NewUrls;
@@ -59,7 +61,7 @@ const administratorHint = 'Set LOCKKEEPER_STATE_URL to the URL of the schema’s
 const singleRoleHint =
   'If your provider allows no other role, give every job this URL and one LOCKKEEPER_STATE_KEY from `openssl rand -base64 32`. Pull requests can then change production’s state.';
 
-/** Creates the schema and both roles, or brings them up to date. */
+/** Creates the schema and the roles, or brings them up to date. */
 export async function stateInitCommand(input: InitInput, given: Context): Promise<CommandResult> {
   if (input.sim || input.installation !== undefined)
     throw usageError('state init sets up a PostgreSQL database.', 'Remove --sim and --installation.');
@@ -71,26 +73,37 @@ export async function stateInitCommand(input: InitInput, given: Context): Promis
   const environment = { ...given.environment, LOCKKEEPER_STATE: undefined, LOCKKEEPER_STATE_URL: url };
   const context = { ...given, environment };
   const folder = resolve(context.cwd, input.output ?? join(input.stateDir, 'state-secrets'));
-  const { summary, hasFault, urls, secrets, passwordTimes, current } = await asAdministrator(
+  const { summary, hasFault, urls, secrets, passwordTimes, current, review } = await asAdministrator(
     { url, folder, context },
     (admin) => setUpRoles(admin, input, secret),
   );
   const valuesOf = (side: RoleSide): Record<string, string> => stateValues(folder, side, urls, secrets);
+  const ofReview = review?.secret && formatStateSecret(review.secret);
   const github =
     target &&
     (await githubOutcome({
       ...target,
-      state: { preview: valuesOf('preview'), production: valuesOf('production') },
+      state: {
+        preview: valuesOf('preview'),
+        production: valuesOf('production'),
+        review: ofReview ? { [stateVariable]: ofReview } : {},
+      },
+      hasReviewRole: review !== undefined,
       created: summary.created,
-      renewed: roleSides.filter((side) => !summary.created && urls[side]),
+      renewed: summary.created
+        ? []
+        : [
+            ...roleSides.filter((side) => urls[side]),
+            ...(review && review.password !== 'kept' ? ['review' as const] : []),
+          ],
       passwordTimes,
-      current,
+      current: { ...current, ...(ofReview && { review: checksumOf(stateVariable, ofReview) }) },
       replace: input.replace === true,
       prompt: createPrompt(context),
       context,
     }));
   // A script that has asked for new passwords must get to its next step, such as adding them to a pooler.
-  const isLastStep = github !== undefined || !(summary.created || input.newPassword);
+  const isLastStep = github !== undefined || !(summary.created || input.newPassword || review?.password === 'first');
   return initResult(summary, github, workflowVariables(context.cwd), hasFault && isLastStep);
 }
 
@@ -116,16 +129,22 @@ async function setUpRoles(
   secrets: RoleSecrets;
   passwordTimes: PasswordTimes;
   current: CurrentSecrets;
+  review: ReviewRole | undefined;
 }> {
   const { database, folder, context } = admin;
   const { newPassword, force } = input;
   const variables = workflowVariables(context.cwd);
-  if (newPassword && database.side !== 'single') {
+  const hasReviewRole = admin.logins.review.wasSetUp || (!newPassword && (input.reviewRole || plansInCi(context.cwd)));
+  if (newPassword && input.reviewRole)
+    throw usageError('--review-role and --new-password do not go together.', 'Run the command once with each.');
+  checkReviewRequest(admin, hasReviewRole, newPassword === 'review');
+  if (newPassword && newPassword !== 'review' && database.side !== 'single') {
     assertOwnFile(admin, newPassword);
     if (!force && variables.includes(stateVariable)) await assertKeyAvailable(admin, newPassword, given);
   }
   const { urls, warnings, ...done } = await initialize(admin, input);
   const secrets = await saveSecrets(admin, urls, given);
+  const review = hasReviewRole ? await setUpReviewRole(admin, newPassword === 'review', given) : undefined;
   const filesOf = (sides: object, file: typeof pairFile): InitSummary['files'] =>
     Object.fromEntries(
       roleSides.filter((side) => side in sides).map((side) => [side, shown(context.cwd, file(folder, side))]),
@@ -134,7 +153,11 @@ async function setUpRoles(
   const isOlder = variables.includes('LOCKKEEPER_STATE_URL') && !variables.includes(stateVariable);
   const hasMoved = warnings.some(({ code }) => code === 'STATE_MOVED');
   const declaration = newPassword || isOlder || hasMoved ? undefined : await declareState(context);
-  const faults = [...otherDatabaseWarnings(admin, secrets, given), ...(await probeRoles(urls, secrets))];
+  const faults = [
+    ...otherDatabaseWarnings(admin, secrets, given),
+    ...(await probeRoles(urls, secrets)),
+    ...(review?.faults ?? []),
+  ];
   const missingKeys = missingKeyWarnings(urls, secrets);
   const hasFault =
     hasMoved || faults.length > 0 || (missingKeys.length > 0 && !force && variables.includes(stateVariable));
@@ -142,6 +165,13 @@ async function setUpRoles(
     ...{ database: database.name, roles: admin.logins.names, ...done },
     files: filesOf(urls, pairFile),
     secretFiles: filesOf(secrets, secretFile),
+    ...(review && {
+      review: {
+        role: review.name,
+        password: review.password,
+        ...(review.password !== 'kept' && { file: shown(context.cwd, secretFile(folder, 'review')) }),
+      },
+    }),
     hasCertificates: Object.keys(admin.certificates).length > 0,
     declared: declaration?.status === 'added',
     requirements: newPassword ? [] : vendorRequirements(context.cwd),
@@ -156,8 +186,11 @@ async function setUpRoles(
     ],
   };
   const current = await describeSecrets(admin, secrets);
-  return { summary, hasFault, urls, secrets, current, passwordTimes: await readPasswordTimes(database) };
+  return { summary, hasFault, urls, secrets, current, review, passwordTimes: await readPasswordTimes(database) };
 }
+
+const plansInCi = (cwd: string): boolean =>
+  Object.values(readPolicyFile(cwd)?.policy?.environments ?? {}).some((environment) => environment.plansInCi);
 
 async function asAdministrator<T>(
   given: Pick<Administrator, 'url' | 'folder' | 'context'>,
@@ -187,7 +220,7 @@ async function initialize(admin: Administrator, { newPassword, force = false }: 
       how: 'without --new-password',
     });
   if (newPassword !== undefined) {
-    const urls = { [newPassword]: await replacePassword(admin, newPassword) };
+    const urls = newPassword === 'review' ? {} : { [newPassword]: await replacePassword(admin, newPassword) };
     if (logins.missing.length === 0) return { created, divided: false, urls, warnings: [] };
     return updateRoles(admin, urls);
   }

@@ -11,13 +11,13 @@ import {
 import type { Table } from '../../../../shared/ports/table.ts';
 import { keysOf, keyUses, ringsOf } from '../../../../shared/secrets/key-ring.ts';
 import { readKeyRecord } from '../../../../shared/store/keys/key-use.ts';
-import type { RoleSide } from '../../../../shared/table/side.ts';
+import type { DatabaseRole } from '../../../../shared/table/side.ts';
 import { parseStateKey } from '../../backends/state-key.ts';
 import { stateAccessIn } from '../../checkout/state-variables.ts';
 import type { Checksum } from '../../github-settings/checksums.ts';
 
 /** What each role's secret must match. A part that is not known is left out. */
-export type CurrentSecrets = Partial<Record<RoleSide, Checksum>>;
+export type CurrentSecrets = Partial<Record<DatabaseRole, Checksum>>;
 
 interface Known {
   readonly user?: string;

@@ -4,7 +4,7 @@ import { type RoleSide, roleSides } from '../../../table/side.ts';
 
 export type RoleNames = Readonly<Record<RoleSide, string>>;
 
-const isKind = (pk: string, sk: string): string => `(starts_with(pk, '${pk}') AND starts_with(sk, '${sk}'))`;
+export const isKind = (pk: string, sk: string): string => `(starts_with(pk, '${pk}') AND starts_with(sk, '${sk}'))`;
 const isClaim = isKind('CLAIM#', 'CLAIM');
 const isLock = isKind('PARENT#', 'LEASE');
 const isLedgerLine = isKind('SCOPE#', 'LEDGER#');
@@ -14,8 +14,10 @@ const isShownWhole = [isLock, isKind('SCOPE#', 'LEASE'), isKind('STATE#', 'STATE
   ' OR ',
 );
 
-/** The item's attributes, without the escapes that `jsonb` rejects: NUL and lone surrogates. */
-const item = String.raw`regexp_replace(json, E'(?<!\\\\)((?:\\\\\\\\)*)\\\\u(0000|d[89a-f][0-9a-f]{2})', E'\\1?', 'g')::jsonb -> 0`;
+/** A text as `jsonb`, without the escapes that it rejects: NUL and lone surrogates. */
+export const parsedJson = (text: string): string =>
+  String.raw`regexp_replace(${text}, E'(?<!\\\\)((?:\\\\\\\\)*)\\\\u(0000|d[89a-f][0-9a-f]{2})', E'\\1?', 'g')::jsonb`;
+const item = `${parsedJson('json')} -> 0`;
 
 /** A JSON object with those of the fields that `from` has. */
 const pick = (from: string, fields: string): string =>

@@ -5,6 +5,7 @@ import { type Logins, loginScript, roleUrl } from './logins.ts';
 const logins: Logins = {
   names: { preview: 'lockkeeper_preview_1', production: 'lockkeeper_production_1' },
   missing: [],
+  review: { name: 'lockkeeper_review_1', exists: false, wasSetUp: false },
   administrator: 'postgres',
   needsPlainPassword: false,
 };

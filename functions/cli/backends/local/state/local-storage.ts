@@ -1,5 +1,6 @@
 import type { Problem } from '../../../../../shared/errors/error.ts';
 import type { Run } from '../../../../../shared/model/run/run.ts';
+import type { Item } from '../../../../../shared/ports/table.ts';
 import type { Store } from '../../../../queries/reader.ts';
 import type { Names } from '../../../checkout/git/repository.ts';
 import type { Target } from '../../../model/input.ts';
@@ -25,6 +26,8 @@ export interface StoredRepository {
   readonly refusal?: Error;
   /** The database has no state of it. */
   readonly warning?: Problem;
+  /** With the review role: all that it reads of the state. */
+  readonly copy?: readonly Item[];
 }
 
 /** The local backend's only access to its storage. Calls may overlap, in one process or several. */
