@@ -36,13 +36,19 @@ export interface SecretForms {
 export const mayBeFullyEscaped = (text: string): boolean => /&#|%..%/.test(text);
 
 /** Each job registers its secrets anew, and a kubeconfig or a private key has thousands of forms. */
-const remembered = remembering(computeForms, 8);
+const remembered = remembering((value: string) => computeForms(value, linesOf(value)), 8);
 
-export const formsOf = (value: string): SecretForms =>
-  (value.length >= 256 && value.length <= 32_768 ? remembered : computeForms)(value);
+/** @param isSetting selects the lines that are not masked on their own. */
+export function formsOf(value: string, isSetting: (line: string) => boolean = () => false): SecretForms {
+  const lines = linesOf(value);
+  const secret = lines.filter((line) => !isSetting(line));
+  const isRemembered = secret.length === lines.length && value.length >= 256 && value.length <= 32_768;
+  return isRemembered ? remembered(value) : computeForms(value, secret);
+}
 
-function computeForms(value: string): SecretForms {
-  const lines = value.split(/\r\n|\r|\n/).filter((line) => line.length >= minLineLength);
+const linesOf = (value: string): string[] => value.split(/\r\n|\r|\n/).flatMap(contentOf);
+
+function computeForms(value: string, lines: readonly string[]): SecretForms {
   // Python's configuration files, and so Alembic, need each `%` doubled.
   const parts = [...new Set([value, value.replaceAll('%', '%%'), ...flattenedForms(value), ...lines])];
   const long = (form: Form) => form.text.length >= minSecretLength;
@@ -51,6 +57,13 @@ function computeForms(value: string): SecretForms {
     fullyEscaped: () => parts.flatMap((part) => fullyEscapedForms(part).map((text) => formOf(part, text))).filter(long),
     hex: parts.map((part) => formOf(part, hexForm(part))).filter(({ text }) => text.length >= 2 * minSecretLength),
   };
+}
+
+/** Indentation and brackets are the same in every document. A short line keeps only the indentation that makes it long enough. */
+function contentOf(line: string): string[] {
+  const indentation = line.length - line.trimStart().length;
+  if (line.length < minLineLength || /^[\s[\]{},]*$/.test(line)) return [];
+  return [line.slice(Math.min(indentation, line.length - minLineLength))];
 }
 
 function encodedForms(value: string): Form[] {

@@ -42,8 +42,14 @@ export interface Redactor {
   maskReady(text: string): { readonly masked: string; readonly rest: string };
 }
 
-/** @param exempt names of fields whose string values are left alone. */
-export function createRedactor(exempt: ReadonlySet<string> = exemptFields): Redactor {
+/**
+ * @param exempt names of fields whose string values are left alone.
+ * @param isSetting selects the lines of a secret that are not masked on their own.
+ */
+export function createRedactor(
+  exempt: ReadonlySet<string> = exemptFields,
+  isSetting?: (line: string) => boolean,
+): Redactor {
   const scanner = createScanner();
   const registered = new Set<string>();
   const names = new Map<string, string>();
@@ -60,7 +66,7 @@ export function createRedactor(exempt: ReadonlySet<string> = exemptFields): Reda
     registered.add(value);
     if (about !== undefined) names.set(value, about);
     if (value.length >= minNumberDigits && /^-?\d+$/.test(value)) numbers.add(Math.abs(Number(value)));
-    scanner.add(formsOf(value));
+    scanner.add(formsOf(value, isSetting));
     for (const part of credentialParts(value)) register(part, about);
   }
 

@@ -1,4 +1,4 @@
-import { createMasking, type Masking } from '../../../shared/drift/format/masking.ts';
+import { createMasking, type Marker, type Masking } from '../../../shared/drift/format/masking.ts';
 import { type JobProgress, progressLimits } from '../../../shared/model/iac/job-progress.ts';
 import type { ToolWork } from '../../../shared/model/iac/tool-work.ts';
 import { maskedTail } from '../../../shared/redact/masked-tail.ts';
@@ -12,6 +12,8 @@ export interface ToolLog {
   append(text: string): void;
   /** Masks this value everywhere, including in text appended earlier. */
   addSecret(value: unknown): void;
+  /** See `Masking.publish`. */
+  addNames(names: Iterable<string>): void;
   /** Returns the collected output with secrets masked. */
   text(): string;
   /** Masks the known secrets in any text. */
@@ -70,6 +72,7 @@ export function createToolLog(work: Pick<ToolWork, 'mask' | 'variables' | 'secre
   return {
     append,
     addSecret: (value) => masking.mark(value),
+    addNames: (names) => masking.publish(names),
     text: maskedText,
     mask: (text) => masking.maskText(text),
     maskValue,
@@ -79,6 +82,8 @@ export function createToolLog(work: Pick<ToolWork, 'mask' | 'variables' | 'secre
     },
   };
 }
+
+export const markerOf = ({ addSecret, addNames }: ToolLog): Marker => ({ mark: addSecret, publish: addNames });
 
 const stringsIn = (value: unknown): string[] =>
   typeof value === 'string'

@@ -1,7 +1,8 @@
 import { tryParseJson } from '../../json/json-value.ts';
 import { credentialParts, isCredentialName } from '../../redact/credentials.ts';
-import { createRedactor } from '../../redact/redactor.ts';
+import { createRedactor, type Redactor } from '../../redact/redactor.ts';
 import type { Attribute, DriftFields } from './record.ts';
+import { assignmentIn, createSettings } from './secret-settings.ts';
 import { knownFieldsOf } from './set-apart.ts';
 import { fieldOrder, isJson } from './validate-record.ts';
 
@@ -10,8 +11,13 @@ import { fieldOrder, isJson } from './validate-record.ts';
  * parts of it, unmarked in another. Readers therefore make two passes: `mark` every sensitive value, then `mask` each record.
  */
 export interface Masking {
-  /** Registers every leaf of `value` as secret, including leaves of JSON embedded in strings. */
+  /** Registers every leaf of `value` as secret, including leaves of JSON embedded in strings. A list holds whole secrets, and a map their parts. */
   mark(value: unknown): void;
+  /**
+   * Registers names that are no secret, before or after `mark`. A plain part of a secret that occurs in one is a setting, and is not masked,
+   * unless it has a credential's name or is also a whole secret.
+   */
+  publish(names: Iterable<string>): void;
   /** Masks a record. An attribute that contains a secret loses both values. Distinct addresses and paths stay distinct. */
   mask(fields: DriftFields): DriftFields;
   /** Masks free text, such as a note or an error message. */
@@ -23,6 +29,12 @@ export interface Masking {
   /** Masks an address or a path, in which plain words stay. */
   maskName(name: string): string;
 }
+
+/** What learns the secrets and the names in a tool's document. */
+export type Marker = Pick<Masking, 'mark' | 'publish'>;
+
+/** `part`: in a map, and under no credential's name. */
+type Place = 'whole' | 'part' | 'credential';
 
 const placeholder = '[REDACTED]';
 
@@ -41,28 +53,57 @@ const minSecretLengthInName = 8;
 const nameParts = /[^.[\]"/$:]+/g;
 
 export function createMasking(): Masking {
-  const texts = createRedactor(new Set());
-  const names = createRedactor(new Set());
-  const leaves = new Set<string>();
+  const settings = createSettings();
+  const newRedactor = (): Redactor => createRedactor(new Set(), isSettingLine);
+  let [texts, names] = [newRedactor(), newRedactor()];
+  /** Each masked text, and whether it is only a part that a later name may show to be a setting. */
+  const leaves = new Map<string, boolean>();
   const renamed = new Map<string, Map<string, string>>();
   let cost = 0;
 
-  function mark(value: unknown, depth = 0): void {
+  function markAt(place: Place, value: unknown, depth: number): void {
     if (value === null || value === undefined || typeof value === 'boolean' || value === '') return;
     if (depth > maxDepth) cost = Number.POSITIVE_INFINITY;
-    else if (typeof value === 'string' || typeof value === 'number') markLeaf(value, depth);
-    else if (typeof value === 'object') for (const part of Object.values(value)) mark(part, depth + 1);
+    else if (typeof value === 'string' || typeof value === 'number') markLeaf(place, value, depth);
+    else if (Array.isArray(value)) for (const item of value) markAt(place, item, depth + 1);
+    else if (typeof value === 'object')
+      for (const [key, member] of Object.entries(value)) {
+        const isCredential = place === 'credential' || isSensitiveKey(key) || (key === 'value' && namesSecret(value));
+        markAt(isCredential ? 'credential' : 'part', member, depth + 1);
+      }
   }
 
-  function markLeaf(value: string | number, depth: number): void {
+  function markLeaf(place: Place, value: string | number, depth: number): void {
     const text = String(value);
-    if (leaves.has(text) || cost > maxCost) return;
-    leaves.add(text);
+    const isPart = place === 'part';
+    if (cost > maxCost || (isPart && settings.has(text))) return;
+    const known = leaves.get(text);
+    leaves.set(text, isPart && known !== false);
+    if (known !== undefined) return;
     cost += costPerValue + text.length;
     if (cost > maxCost) return;
-    texts.register(text);
-    if (isSecretLooking(text)) names.register(text);
-    if (typeof value === 'string') mark(parseEmbeddedJson(value), depth + 1);
+    register(text);
+    // A document under a credential's name, such as `secret_string`, has settings too.
+    if (typeof value === 'string') markAt('whole', parseEmbeddedJson(value), depth + 1);
+  }
+
+  function register(leaf: string): void {
+    texts.register(leaf);
+    if (isSecretLooking(leaf)) names.register(leaf);
+  }
+
+  function isSettingLine(line: string): boolean {
+    const found = assignmentIn(line);
+    return found !== undefined && !isSensitiveKey(found.name) && settings.has(found.value);
+  }
+
+  function publish(all: Iterable<string>): void {
+    if (!settings.publish(all) || cost > maxCost) return;
+    // A redactor cannot forget a secret.
+    [texts, names] = [newRedactor(), newRedactor()];
+    for (const [leaf, isPart] of leaves)
+      if (isPart && settings.has(leaf)) leaves.delete(leaf);
+      else register(leaf);
   }
 
   const maskText = (text: string): string => (cost > maxCost || leaves.has(text) ? placeholder : texts.mask(text));
@@ -147,7 +188,7 @@ export function createMasking(): Masking {
     };
   }
 
-  return { mark, mask, maskText, maskOutput, maskSoFar, maskName };
+  return { mark: (value) => markAt('whole', value, 0), publish, mask, maskText, maskOutput, maskSoFar, maskName };
 }
 
 const isSecretLooking = (text: string): boolean => text.length >= minSecretLengthInName && !plainWords.test(text);
@@ -178,6 +219,13 @@ export function isSensitiveKey(key: string): boolean {
     .toLowerCase();
   return sensitiveWords.test(snake) || isCredentialName(snake);
 }
+
+/** Whether this is a pair such as `{ name: "DB_PASSWORD", value: … }`. */
+export const namesSecret = (pair: object): boolean =>
+  'value' in pair &&
+  Object.entries(pair).some(
+    ([key, name]) => (key === 'name' || key === 'key') && typeof name === 'string' && isSensitiveKey(name),
+  );
 
 /** The keys of an attribute's path: `tags["api.token"].list[0]` has `tags`, `api.token`, `list` and `0`. */
 function keysOf(path: string): string[] {

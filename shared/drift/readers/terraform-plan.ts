@@ -16,7 +16,7 @@ import {
   unreadable,
 } from '../../json/json-node.ts';
 import type { Json } from '../../json/json-value.ts';
-import { createMasking, type Masking } from '../format/masking.ts';
+import { createMasking, type Marker } from '../format/masking.ts';
 import { type Engine, hasDrifted, type Status } from '../format/record.ts';
 import { attributesOf, attributesOr, type Disclosure, type MarkedDifference } from './parsing/disclose.ts';
 import { buildReading, type DriftReading, type Finding, type ReaderContext } from './parsing/reading.ts';
@@ -28,6 +28,7 @@ import {
   markChange,
   markState,
   markVariables,
+  namesInConfiguration,
   objectAt,
   objectsIn,
   objectsOfState,
@@ -88,7 +89,8 @@ const modulesIn = (module: JsonNode): JsonNode[] =>
   hasValue(module) ? [...walkModules(module)].map((one) => childNode(one, 'resources')) : [];
 
 /** Registers every sensitive value in the plan, because a value marked in one place can appear unmarked in another. */
-export function markPlan(root: JsonNode, masking: Pick<Masking, 'mark'>): void {
+export function markPlan(root: JsonNode, masking: Marker): void {
+  masking.publish(namesInConfiguration(root));
   for (const list of ['resource_drift', 'resource_changes'])
     for (const row of itemsIn(childNode(root, list))) markChange(childNode(row, 'change'), masking);
   for (const row of itemsIn(childNode(root, 'deferred_changes')))

@@ -15,7 +15,7 @@ import {
   unreadable,
   versionPattern,
 } from '../../json/json-node.ts';
-import { isMap, memberOf } from '../../json/json-value.ts';
+import { isList, isMap, type Json, memberOf } from '../../json/json-value.ts';
 import { graphPositionOf } from '../format/address.ts';
 import type { Masking } from '../format/masking.ts';
 import type { Engine, Evidence } from '../format/record.ts';
@@ -124,6 +124,27 @@ export function markVariables(root: JsonNode, masking: Pick<Masking, 'mark'>): v
       masking.mark(memberOf(declaration, 'default'));
     }
   }
+}
+
+/** What a plan's configuration spells out: its blocks, their arguments, and single constants and variables. */
+export function namesInConfiguration(root: JsonNode): string[] {
+  const names = new Set<string>();
+  /** A constant map or list may be the secret itself. */
+  function addSingle(value: Json | undefined): void {
+    if (typeof value === 'string' || typeof value === 'number') names.add(String(value));
+  }
+  function visit(value: Json | undefined): void {
+    if (isList(value)) value.forEach(visit);
+    if (!isMap(value) || memberOf(value, 'sensitive') === true) return;
+    for (const [key, member] of Object.entries(value)) {
+      if (key === 'address' || key === 'constant_value' || key === 'default') addSingle(member);
+      else visit(member);
+      if (key === 'expressions' && isMap(member)) for (const argument of Object.keys(member)) names.add(argument);
+    }
+  }
+  visit(childNode(root, 'configuration').value);
+  for (const [, variable] of membersIn(childNode(root, 'variables'))) addSingle(childNode(variable, 'value').value);
+  return [...names];
 }
 
 /** Yields each row's provider name, for engine detection. */

@@ -1,4 +1,10 @@
-import { holdsSensitive, isSensitiveKey, isSensitivePath, parseEmbeddedJson } from '../../drift/format/masking.ts';
+import {
+  holdsSensitive,
+  isSensitiveKey,
+  isSensitivePath,
+  namesSecret,
+  parseEmbeddedJson,
+} from '../../drift/format/masking.ts';
 import { mayShow, type ShowPattern } from '../../drift/readers/parsing/show.ts';
 import { formatAttributePath, valueAt } from '../../json/attribute-path.ts';
 import { ExactNumber, type Json, jsonEquals, toPlainJson } from '../../json/json-value.ts';
@@ -195,9 +201,5 @@ function looksSecret({ segments, before, after }: AttributeDiff, values: Resourc
 function holdsSecretPair(value: unknown): boolean {
   if (typeof value === 'string') return holdsSecretPair(parseEmbeddedJson(value));
   if (typeof value !== 'object' || value === null) return false;
-  return Object.entries(value).some(
-    ([key, item]) =>
-      ('value' in value && (key === 'name' || key === 'key') && typeof item === 'string' && isSensitiveKey(item)) ||
-      holdsSecretPair(item),
-  );
+  return namesSecret(value) || Object.values(value).some(holdsSecretPair);
 }

@@ -1,8 +1,10 @@
 import { isUtf8 } from 'node:buffer';
-import { type Json, tryParseJson } from '../../json/json-value.ts';
+import { parseEmbeddedJson } from '../../drift/format/masking.ts';
+import { isList, isMap, type Json, tryParseJson } from '../../json/json-value.ts';
 import { redacted } from '../../redact/redactor.ts';
+import { credentialsInFile } from '../../redact/secret-parts.ts';
 import type { Mask } from '../diff/attributes.ts';
-import { isSecret, type KubeObject, mapAt, refOf, withoutKeys } from './object.ts';
+import { addressOf, isSecret, type KubeObject, mapAt, refOf, withoutKeys } from './object.ts';
 
 /** The `type` of the Kubernetes Secrets in which a `kubernetes.manifests` line stores its revisions. */
 export const revisionType = 'lockkeeper.dev/revision';
@@ -29,11 +31,36 @@ export function secretValues(object: KubeObject): Json[] {
   // A revision is compressed and never printed, and a few would use up the budget for masking.
   if (!isSecret(object) || object.type === revisionType) return [];
   const earlier = tryParseJson(object.metadata.annotations?.[lastApplied] ?? '') as Json | undefined;
-  return [object, earlier].flatMap((one) => [
+  const values = [object, earlier].flatMap((one) => [
     ...Object.values(mapAt(one, 'stringData')),
     ...Object.values(mapAt(one, 'data')).map(decoded),
   ]);
+  // A chart often passes the password of a configuration file to a container too. Masking finds the parts of JSON itself.
+  const files = values.filter((one): one is string => typeof one === 'string' && !parseEmbeddedJson(one));
+  return [...values, ...files.flatMap(credentialsInFile).map(([name, part]) => ({ [name]: part }))];
 }
+
+/**
+ * What identifies an object and its parts: kind, field names, names, images and numbers. Arguments, the values of
+ * variables, labels and annotations, and a ConfigMap's data are left out, because secrets are copied there.
+ */
+export function publicNames(object: KubeObject): string[] {
+  const names = new Set([addressOf(object)]);
+  function visit(value: Json, isNamed: boolean): void {
+    if (isList(value)) for (const item of value) visit(item, isNamed);
+    else if (isMap(value))
+      for (const [key, member] of Object.entries(value)) {
+        names.add(key);
+        const isName = isNamed && (key === 'name' || key === 'image') && typeof member === 'string';
+        if (isName || typeof member === 'number') names.add(String(member));
+        visit(member, isNamed && !freeText.has(key));
+      }
+  }
+  if (!isSecret(object)) visit(object, true);
+  return [...names];
+}
+
+const freeText: ReadonlySet<string> = new Set(['data', 'stringData', 'labels', 'annotations', 'status']);
 
 /** Binary data, and text that someone forgot to encode, stay as they are. */
 function decoded(value: Json): Json {

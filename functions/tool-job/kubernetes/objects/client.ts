@@ -1,6 +1,6 @@
 import { type Kinds, locateObjects, parseKinds } from '../../../../shared/iac/kubernetes/kinds.ts';
 import { type KubeObject, listAt } from '../../../../shared/iac/kubernetes/object.ts';
-import { secretValues } from '../../../../shared/iac/kubernetes/secret-data.ts';
+import { publicNames, secretValues } from '../../../../shared/iac/kubernetes/secret-data.ts';
 import { connectionProblem } from '../../../../shared/iac/kubernetes/server-errors.ts';
 import { parseJson } from '../../../../shared/json/parse-json.ts';
 import type { ToolFailureCause } from '../../../../shared/model/iac/tool-work.ts';
@@ -78,7 +78,11 @@ export function createKubectl(
       known = undefined;
     },
     locate: async (objects, namespace) => locateObjects(objects, namespace, await kinds()),
-    hideSecrets: (objects) => log.addSecret([...objects].map(secretValues)),
+    hideSecrets(objects) {
+      const all = [...objects];
+      log.addNames(all.flatMap(publicNames));
+      log.addSecret(all.map(secretValues));
+    },
     direct,
     log,
   };

@@ -80,6 +80,33 @@ describe('the description of a plan', () => {
     for (const value of copies) expect(text).not.toContain(value.slice(-20, -8));
   });
 
+  it.each<[string, string, (password: string) => string]>([
+    ['JSON', fresh, (bind) => JSON.stringify({ type: 'prometheus', bind }, undefined, 4)],
+    ['JSON, weak', 'sunshine-moonlight', (bind) => JSON.stringify({ type: 'prometheus', bind })],
+    ['YAML', fresh, (password) => `type: prometheus\nsmtp_password: ${JSON.stringify(password)}\n`],
+    ['YAML with a comment', 'sunshine-moonlight', (password) => `type: prometheus\npassword: ${password} # rotate\n`],
+    ['YAML in one line', 'sunshine-moonlight', (password) => `{ type: prometheus, password: ${password} }`],
+    ['INI', 'sunshine-moonlight', (password) => `[prometheus]\nsecret = false\nadmin_password = ${password}\n`],
+    ['a URL', 'sunshine-moonlight', (password) => `type: prometheus\nurl: postgres://app:${password}@db/shop\n`],
+    ['a token of any name', 'Jv4x7Kq92mZ2mRtHd', (token) => `TYPE=prometheus\nBIND=${token}\n`],
+  ])('has the names that a Secret’s file shares, but no copy of its password: %s [SEC-7191]', (_, password, file) => {
+    const copies = Object.values(encodings).map((encode) => encode(password));
+    const container = { name: 'app', image: 'prometheus:3', args: copies, env: [{ name: 'A', value: password }] };
+    const spec = { replicas: 1, paused: false, containers: [container] };
+
+    const plan = described([
+      { desired: object('Secret', 'file', { data: { file: btoa(file(password)) } }) },
+      { desired: object('Pod', 'copy', { spec }, { annotations: { name: password } }) },
+      { desired: object('ConfigMap', 'copy', { data: { name: password, flag: 'false' } }) },
+    ]);
+
+    for (const shown of ['image = "prometheus:3"', 'replicas = 1', 'flag = "false"'])
+      expect(plan.diff).toContain(shown);
+    const text = JSON.stringify(plan);
+    expect(text).not.toMatch(/Jv4|2mRt|sunshine|moonlight/);
+    for (const value of copies) expect(text).not.toContain(value.slice(-20, -8));
+  });
+
   it('leaves out the last client-side apply, which may hold secrets that nobody remembers', () => {
     const live = object('ConfigMap', 'a', { data: { a: 'b' } }, { annotations: { [lastApplied]: 'forgotten' } });
     expect(JSON.stringify(described([{ live }]))).not.toContain('forgotten');

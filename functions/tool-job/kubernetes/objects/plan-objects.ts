@@ -21,7 +21,7 @@ import {
 import { findingOf, runtimeFindings } from '../../../../shared/iac/kubernetes/object-drift.ts';
 import { endOfExpired } from '../../../../shared/iac/kubernetes/rollout/expired-job.ts';
 import { expires } from '../../../../shared/iac/kubernetes/rollout/readiness.ts';
-import { secretValues, throughBase64 } from '../../../../shared/iac/kubernetes/secret-data.ts';
+import { publicNames, secretValues, throughBase64 } from '../../../../shared/iac/kubernetes/secret-data.ts';
 import { isTerminating, namespacesAround, terminatingObjects } from '../../../../shared/iac/kubernetes/terminating.ts';
 import { withWorkloadValues } from '../../../../shared/iac/kubernetes/workload-values.ts';
 import { valueAt } from '../../../../shared/json/attribute-path.ts';
@@ -205,17 +205,20 @@ export function describeObjects(
   const context = readerContext(job);
   const changing = objects.filter(({ actions }) => actions.length > 0);
   const values = new Map(changing.map((object) => [object.address, valuesOf(object)]));
-  const data = objects.flatMap(({ live, previous, desired }) =>
-    [live, previous, desired].flatMap((object) => (object ? secretValues(object) : [])),
+  const versions = objects.flatMap(({ live, previous, desired }) =>
+    [live, previous, desired].flatMap((one) => one ?? []),
   );
+  const [data, published] = [versions.flatMap(secretValues), versions.flatMap(publicNames)];
+  log.addNames(published);
   // mutation-point: objects.mask-secret-data
   log.addSecret(data);
   log.addSecret(replacedSecrets(values.values(), throughBase64(log.mask)));
   // A Secret often holds plain words, such as a user name, which must not garble the names that contain them.
   const names = createMasking();
   names.mark(data);
-  const { mask: maskInputs } = createToolLog(work);
-  const maskPath = (path: string): string => names.maskName(maskInputs(path));
+  const inputs = createToolLog(work);
+  inputs.addNames(published);
+  const maskPath = (path: string): string => names.maskName(inputs.mask(path));
   const listed = { ...context, mask, maskPath };
   const changes = changing.map((object) =>
     changeOf(object, {
@@ -230,6 +233,7 @@ export function describeObjects(
     ...runtimeFindings(ours, dependents).filter(({ address }) => !known.has(address)),
   ];
   const masking = createMasking();
+  masking.publish(published);
   masking.mark([work.mask, work.secretVariables.map((name) => work.variables[name])]);
   const source = { engine: 'kubernetes', read: 'live-read', evidence: { tool: work.tool }, masking } as const;
   const drift = maskDrift(buildReading(findings, source, context).records, mask);

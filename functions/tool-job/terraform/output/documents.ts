@@ -21,6 +21,7 @@ import type { Json } from '../../../../shared/json/json-value.ts';
 import { parseJson } from '../../../../shared/json/parse-json.ts';
 import type { StackChange, StackPlan } from '../../../../shared/model/iac/tool-work.ts';
 import { ToolFailed } from '../../diagnostics/tool-failed.ts';
+import { markerOf } from '../../diagnostics/tool-log.ts';
 import { packPlanJson } from '../../process/plan-json.ts';
 import { type DescribedValues, describeValues } from '../../stack/describe-values.ts';
 import { readerContext, type StackContext } from '../../stack/driver.ts';
@@ -46,7 +47,7 @@ export function readPlan(
     const printed = parseJson(inputBytes(bytes));
     const json = withExpectedValues(printed, job.work.knownEdits ?? []);
     // The state's copy of an edited secret is only in the printed plan.
-    for (const plan of new Set([printed, json])) markPlan(rootNode(plan), { mark: job.log.addSecret });
+    for (const plan of new Set([printed, json])) markPlan(rootNode(plan), markerOf(job.log));
     job.log.addSecret(replacedSecrets(valuesOfPlan(json).values(), job.log.mask));
     const { key, show } = readerContext(job);
     const changes = changesOfPlan(json, { key, show, mask: job.log.maskValue });
