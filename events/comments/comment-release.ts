@@ -62,6 +62,7 @@ export function parseRelease(verb: 'plan' | 'apply', typed: string): Pick<Commen
     if (areIds && verb === 'apply' && !isPartial) return { lineCommand, ...read.place };
     return { release: { verb, fault: '--recreate works only in an apply of the whole plan, for up to 20 line ids.' } };
   }
+  if (!isPartial && verb === 'plan') return { release: { verb }, ...read.place };
   if (!isPartial) return { release: { verb, fault: 'It needs --only with the id of a line.' } };
   return { release: { verb, ...parseSelection(read.flags) }, ...read.place };
 }

@@ -3,6 +3,7 @@ import { canonicalJson } from '../json/canonical-json.ts';
 import type { Decision } from '../model/approval/decision.ts';
 import { type ReviewedRun, type Run, requestKeyOf, runScope } from '../model/run/run.ts';
 import { changedRun } from '../model/run/run-change.ts';
+import { showMergeResult } from '../reporting/publish/github/merge-comment.ts';
 import { showReportOnCheck } from '../reporting/publish/github/run-check.ts';
 import type { Ports } from '../runtime/ports.ts';
 import { readApprovalRequest } from '../store/approvals/approval-request.ts';
@@ -11,10 +12,11 @@ import { readHead } from '../store/ledger/head.ts';
 import { queueStep } from '../store/runs/phase.ts';
 import { readCurrentReport } from '../store/runs/reports.ts';
 import { readRun, saveRun } from '../store/runs/run-store.ts';
+import { markUnpublished } from '../store/runs/unpublished.ts';
 import { evaluateApprovalRequest } from './evaluate-request.ts';
 import { dropWithdrawnRejections, holdRejectedPreview } from './pull-request-holds.ts';
 
-/** Shows on the preview's check who has decided, and wakes the releases that have taken its decisions over. */
+/** Shows on the preview's check and in its comment who has decided, and wakes the releases that have taken its decisions over. */
 export async function showReviewDecisions(ports: Ports, run: ReviewedRun): Promise<void> {
   const { request, review, partial } = run.approval;
   const stored = await readApprovalRequest(ports.table, request.digest, run.id, request.q);
@@ -33,7 +35,11 @@ export async function showReviewDecisions(ports: Ports, run: ReviewedRun): Promi
   const approval = { partial: { q: request.q, ...approvals }, review: { ...review, rejectedBy } };
   const shown = partial ?? { q: request.q, by: [], required: run.settings.required ?? 1 };
   if (canonicalJson([shown, review.rejectedBy ?? []]) === canonicalJson([approval.partial, rejectedBy])) return;
-  const show = async (one: Run): Promise<void> => showReportOnCheck(ports, one, await readCurrentReport(ports, one));
+  const show = async (one: Run): Promise<void> => {
+    const report = await readCurrentReport(ports, one);
+    await showReportOnCheck(ports, one, report);
+    if (!(await showMergeResult(ports, one, report))) await markUnpublished(ports, one);
+  };
   await show(changedRun(run, { approval }));
   if (await saveRun(ports, run, { approval })) return;
   // Steps of an ended run take no claim, so this one may have overwritten what a later one showed.

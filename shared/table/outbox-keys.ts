@@ -48,5 +48,20 @@ export const commentOutboxKey = (repository: string, issue: number, marker: stri
   pk: partition(repository, issue, marker),
   sk: 'COMMENT',
 });
+/** The comments that show a commit's merge previews, one for each pull request. */
+export const commitComments = (repository: string, commit: string) => ({
+  pk: partition(repository, commit),
+  prefix: 'PULL#',
+});
+export const commentPlaceKey = (repository: string, commit: string, pullRequest: number): Key => ({
+  pk: partition(repository, commit),
+  sk: `PULL#${parts(pullRequest)}`,
+});
+/** Older versions would take a merge preview under `sectionPrefix` for a preview. */
+export const mergeSectionPrefix = 'MERGE#';
+export const mergeSectionKey = ({ pk }: Key, plan: string, environment: string): Key => ({
+  pk,
+  sk: `${mergeSectionPrefix}${parts(plan, environment)}`,
+});
 export const sectionPrefix = 'SECTION#';
 export const sectionKey = ({ pk }: Key, plan: string): Key => ({ pk, sk: `${sectionPrefix}${parts(plan)}` });

@@ -57,6 +57,7 @@ const help = `Start a new comment with \`/lockkeeper\` and one of these:
 | \`unhold\` | Votes to lift the holds |
 | \`hotfix REASON\`, \`hotfix RUN REASON\` | Skips the promotion order and release windows. \`--skip order\` or \`--skip window\` skips only one. |
 | \`retry\`, \`retry RUN\` | Retries every failed plan, or one run |
+| \`plan\` | Plans the merge again, and updates the comment |
 | \`plan --only LINE\`, \`apply --only LINE\` | Plans or releases some lines and what they depend on |
 | \`apply --only LINE --target ADDRESS\` | Releases part of one stack. \`--replace ADDRESS\` replaces a resource. |
 | \`rollback --env NAME\` | Takes back the latest release, if it brought this pull request. \`--to COMMIT\` or a tag returns to any earlier one. Also takes \`--dry-run\`, \`--reason "TEXT"\`, \`--plan\`, \`--include LINE\`, \`--exclude LINE\` and \`--reconcile\`. |

@@ -11,7 +11,7 @@ import { managedCount } from '../text/run/progress-summary.ts';
 import { shorten } from '../text/shorten.ts';
 import { type ReadReport, readIn, type ShownReport } from '../text/shown-report.ts';
 import { detailsSection } from './lines-table.ts';
-import { markdownBlocks, type SectionBlock } from './markdown-view.ts';
+import { markdownBlocks } from './markdown-view.ts';
 import { requestText } from './request-comment.ts';
 
 /** GitHub rejects bodies over 65,536 characters and can truncate those near the limit. */
@@ -55,14 +55,8 @@ export function renderComment(shown: ShownReport, options: CommentOptions = {}):
     const { text, left } = requestText(report, footer({ ...report, consoleUrl: undefined }), room);
     return { marker, body: head + text + omissionNote(left, report) + below };
   }
-  // Decisions on a preview update only its check, so a comment's count would go stale.
-  const isStale = ({ name }: SectionBlock): boolean =>
-    report.reader.channel === 'comment' &&
-    report.review !== undefined &&
-    report.approvalRequest !== undefined &&
-    (name === 'review' || name === 'request');
   const blocks = [
-    ...markdownBlocks(report).filter((block) => block.name !== 'preview-state' && !isStale(block)),
+    ...markdownBlocks(report).filter((block) => block.name !== 'preview-state'),
     detailsSection(onlyDifference(report)),
   ];
   const { text, left } = shorten(blocks, room, (part) => part.length);

@@ -18,7 +18,11 @@ export const mergeStates = {
 
 export type MergeState = keyof typeof mergeStates;
 
+export const isInState = ({ glyph }: { readonly glyph: string }, ...states: MergeState[]): boolean =>
+  states.some((state) => mergeStates[state].glyph === glyph);
+
 export interface MergeTarget {
+  /** Empty if the text is about every plan. */
   readonly plan: string;
   readonly environment: string;
   /** The pull request's head. */
@@ -43,7 +47,7 @@ const nameOf = ({ environment, plan }: MergeTarget): string => `${environment} $
 export const byUrgency = (one: MergeSummary, other: MergeSummary): number =>
   urgencyOf(one) - urgencyOf(other) || (nameOf(one) < nameOf(other) ? -1 : 1);
 
-const planName = (plan: string): string => (plan === 'main' ? '' : ` (plan ${code(plan, 60)})`);
+const planName = (plan: string): string => (plan === 'main' || plan === '' ? '' : ` (plan ${code(plan, 60)})`);
 
 export const mergeHeadline = ({ glyph, environment, plan, title }: MergeSummary): string =>
   `### ${glyph} Lockkeeper, ${code(environment, 60)}${planName(plan)} after merge: ${title}.`;
@@ -61,7 +65,7 @@ export function mergeOverview(summaries: readonly MergeSummary[]): string {
   });
   const rows = sorted.map(
     ({ glyph, environment, plan, title, commit }) =>
-      `| ${glyph} | ${code(environment, 60)}${planName(plan)} | ${title} | ${code(commit.slice(0, 7))} |`,
+      `| ${glyph} | ${code(environment, 60)}${planName(plan)} | ${title} | ${isInState({ glyph }, 'unplanned') ? '' : code(commit.slice(0, 7))} |`,
   );
   const table = { ...listBlock(rows, 'row'), head: '\n| | Environment | After merge | Commit |\n|---|---|---|---|\n' };
   const { text, left } = shorten([table], maxTableLength);

@@ -2,6 +2,7 @@
 
 import type { Reader } from '../../advice/reader.ts';
 import type { Problem } from '../../errors/error.ts';
+import { modeOf } from '../../model/run/mode.ts';
 import { isRejectedPreview } from '../text/approval/review-text.ts';
 import { consolePage, pageLink } from '../text/console-page.ts';
 import { code, prose } from '../text/escape.ts';
@@ -41,17 +42,32 @@ const omissionLength = 600;
 const maxNamedOmissions = 6;
 
 /** Renders a masked report. If it is longer than `longest`, errors and then deletions are the last to be cut. */
-export function renderMergeSection(shown: ShownReport, longest: number): MergeText {
+export const renderMergeSection = (report: ShownReport, longest: number): MergeText => mergeRenderer(report)(longest);
+
+/** Like {@link renderMergeSection}, for several lengths of one report. */
+export function mergeRenderer(shown: ShownReport): (longest: number) => MergeText {
   const report = readIn('comment', publicReport(shown));
   const target = { ...report, plan: report.plan.name };
-  const verdict = verdictOf(report);
+  const [verdict, blocks] = [verdictOf(report), blocksOf(report)];
   const link = pageLink(consolePage(report, report.run), ' · ');
   const foot = `\n<sub>${footer(report)}${link}</sub>\n`;
-  const room = longest - textOf(target, verdict, foot).text.length - omissionLength - link.length;
-  const { text, left } = shorten(blocksOf(report), room, ({ length }) => length);
-  const named = left.length > maxNamedOmissions ? [...left.slice(0, maxNamedOmissions), 'and more'] : left;
-  return textOf(target, verdict, text + omissionNote(named, report) + foot);
+  const lead = report.problem?.code === 'RULE_DENIED' ? `\n${outlook(report, 'be denied')}\n` : '';
+  const frame = textOf(target, verdict, lead + foot).text.length + omissionLength + link.length;
+  return (longest) => {
+    const { text, left } = shorten(blocks, longest - frame, ({ length }) => length);
+    const named = left.length > maxNamedOmissions ? [...left.slice(0, maxNamedOmissions), 'and more'] : left;
+    return textOf(target, verdict, lead + text + omissionText(named, report) + foot);
+  };
 }
+
+const outlook = ({ commit }: Pick<MergeTarget, 'commit'>, end: 'be denied' | 'fail'): string =>
+  `If commit ${code(commit.slice(0, 7))} is merged as it is, its release will ${end}.`;
+
+/** A CI job keeps no record of its merge preview. */
+const omissionText = (left: readonly string[], report: ReadReport): string =>
+  left.length > 0 && modeOf(report.reader).runsInJobs
+    ? `\nOmitted for length: ${left.join(', ')}. See the job’s log.\n`
+    : omissionNote(left, report);
 
 function verdictOf(report: ReadReport): Verdict {
   const { glyph, title } = outcomeOf(report);
@@ -128,6 +144,8 @@ export type MergeNotice =
   | { readonly is: 'unplanned'; readonly how: string }
   /** The release would be refused before it plans anything. The problems must be masked. */
   | { readonly is: 'failed'; readonly problems: readonly Problem[]; readonly reader: Reader }
+  /** The attempt to plan failed, which says nothing about the release. The problems must be masked. */
+  | { readonly is: 'job-failed'; readonly problems: readonly Problem[]; readonly reader: Reader }
   /** @param was the title of the last plan. */
   | { readonly is: 'closed'; readonly isMerged: boolean; readonly was?: string | undefined };
 
@@ -143,15 +161,14 @@ export function renderMergeNotice(target: MergeTarget, notice: MergeNotice, long
       return say('planning', 'Not planned yet', `Commit ${head} has no plan yet. The last one was for ${commit}.`);
     }
     case 'unplanned':
-      return say('unplanned', 'Not planned', `<sub>Commit ${commit} · ${notice.how}</sub>`);
+      return say('unplanned', 'Not planned', notice.how);
     case 'failed': {
       const isDenied = notice.problems.every(({ code }) => code === 'RULE_DENIED');
-      const rows = notice.problems.map((problem) => `- ${problemText(publicProblem(problem), notice.reader)}`);
-      const { text, left } = shorten([listBlock(rows, 'error')], longest - omissionLength, ({ length }) => length);
-      const omitted = left.length === 0 ? '' : `\nOmitted for length: ${left.join('')}.\n`;
-      const body = `If commit ${commit} is merged as it is, its release will ${isDenied ? 'be denied' : 'fail'}.\n${text}${omitted}`;
+      const body = `${outlook(target, isDenied ? 'be denied' : 'fail')}\n${errorsText(notice, longest)}`;
       return isDenied ? say('denied', 'Denied by a rule', body) : say('failed', 'The release would fail', body);
     }
+    case 'job-failed':
+      return say('failed', 'Not planned', `Commit ${commit} could not be planned.\n${errorsText(notice, longest)}`);
     case 'closed': {
       const was = notice.was === undefined ? '' : ` The plan for commit ${commit} said: ${notice.was}.`;
       return notice.isMerged
@@ -159,4 +176,10 @@ export function renderMergeNotice(target: MergeTarget, notice: MergeNotice, long
         : say('closed', 'Closed without merging', `Nothing was changed.${was}`);
     }
   }
+}
+
+function errorsText({ problems, reader }: Extract<MergeNotice, { problems: unknown }>, longest: number): string {
+  const rows = problems.map((problem) => `- ${problemText(publicProblem(problem), reader)}`);
+  const { text, left } = shorten([listBlock(rows, 'error')], longest - omissionLength, ({ length }) => length);
+  return left.length === 0 ? text : `${text}\nOmitted for length: ${left.join('')}.\n`;
 }

@@ -20,6 +20,8 @@ export type CommentTopic = 'result' | 'merge' | 'prune';
 /** A plan's part of the comment. It is stored, so that the comment can be written without reading every report. */
 export interface PlanSection {
   readonly plan: string;
+  /** Only in a merge preview: the environment that the merge would change. */
+  readonly environment?: string;
   readonly commit: string;
   readonly glyph: string;
   /** Markdown. */
@@ -47,16 +49,24 @@ export const sharedMarker = (topic: CommentTopic, environment: string): string =
 /** Tells a shared comment from that of the default plan. */
 const plansMarker = '<!-- lockkeeper plans -->';
 
+export const sharedHead = (topic: CommentTopic, environment: string): string =>
+  `${sharedMarker(topic, environment)}\n${plansMarker}\n`;
+
+/** Renders a section for each of the descending lengths, unless the last text fits it. */
+export function textsAt(lengths: readonly number[], render: (longest: number) => string): string[] {
+  const texts: string[] = [];
+  for (const longest of lengths) {
+    if ((texts.at(-1)?.length ?? Number.POSITIVE_INFINITY) > longest) texts.push(render(longest));
+  }
+  return texts;
+}
+
 const sectionLengths = [MAX_COMMENT_LENGTH, 12_000, 4_000, 1_900];
 
 /** @param note Markdown below the headline. */
 export function renderPlanSection(topic: CommentTopic, report: ShownReport, note = ''): PlanSection {
   const marker = markers[topic](report.plan.name, report.environment);
-  const texts: string[] = [];
-  for (const longest of sectionLengths) {
-    if ((texts.at(-1)?.length ?? Number.POSITIVE_INFINITY) > longest)
-      texts.push(renderComment(report, { marker, longest, note }).body);
-  }
+  const texts = textsAt(sectionLengths, (longest) => renderComment(report, { marker, longest, note }).body);
   const { glyph, title } = outcomeOf(report);
   const urls = report.previews && { urls: report.previews.map(({ url }) => url).filter(isLinkable) };
   const page = definedFields({ page: consolePage(report, report.run) });
@@ -84,17 +94,25 @@ function decoded(name: string | undefined): string | undefined {
 const FRAME_LENGTH = 1_000;
 
 /** Joins the sections below a table of all plans. Failed and waiting plans come first, are expanded, and are the last to be shortened. */
-export function renderPlansComment(topic: CommentTopic, environment: string, all: readonly PlanSection[]): Comment {
+export function renderPlansComment(
+  topic: CommentTopic,
+  environment: string,
+  all: readonly PlanSection[],
+  longest = MAX_COMMENT_LENGTH,
+): Comment {
   const marker = sharedMarker(topic, environment);
-  const head = `${marker}\n${plansMarker}\n`;
+  const head = sharedHead(topic, environment);
   const [first] = all;
-  if (first && all.length === 1) return { marker, body: `${first.plan === 'main' ? '' : head}${first.texts[0]}` };
+  if (first && all.length === 1) {
+    const text = first.texts.find(({ length }) => length <= longest) ?? first.texts.at(-1);
+    return { marker, body: `${first.plan === 'main' ? '' : head}${text}` };
+  }
   const sections = all.toSorted((one, other) => urgencyOf(one) - urgencyOf(other) || (one.plan < other.plan ? -1 : 1));
-  const rows = leading(sections.map(rowOf), MAX_COMMENT_LENGTH / 2);
-  const links = leading(sections.flatMap(linksOf), MAX_COMMENT_LENGTH / 10);
+  const rows = leading(sections.map(rowOf), longest / 2);
+  const links = leading(sections.flatMap(linksOf), longest / 10);
   const previews = links.length === 0 ? '' : `\n**Previews**\n${links.join('')}`;
   const table = `${previews}\n| | Plan | Result | Commit |\n|---|---|---|---|\n${rows.join('')}`;
-  const texts = fittingTexts(sections, MAX_COMMENT_LENGTH - FRAME_LENGTH - table.length);
+  const texts = fittingTexts(sections, longest - FRAME_LENGTH - table.length, (section) => urgencyOf(section) < other);
   const omitted = texts.filter((text) => text === '').length;
   const lists = rows.length < sections.length ? `The table lists ${rows.length} of ${sections.length} plans. ` : '';
   const note =
@@ -131,14 +149,21 @@ function leading(rows: readonly string[], room: number): readonly string[] {
   });
 }
 
-/** Lengthens the sections one step at a time while there is room, so that one long report cannot push out the others. */
-function fittingTexts(sections: readonly PlanSection[], room: number): string[] {
+/**
+ * Lengthens the sections one step at a time while there is room, so that one long report cannot push out the others.
+ * @param isExpanded such sections get room first. The others are folded.
+ */
+export function fittingTexts(
+  sections: readonly PlanSection[],
+  room: number,
+  isExpanded: (section: PlanSection) => boolean,
+): string[] {
   const shown = sections.map(() => '');
   let left = room;
   const lengthen = (isUrgent: boolean, step: number): void => {
     for (const [at, section] of sections.entries()) {
       const text = section.texts.at(-step);
-      if (text === undefined || urgencyOf(section) < other !== isUrgent) continue;
+      if (text === undefined || isExpanded(section) !== isUrgent) continue;
       const framed = isUrgent
         ? `\n${text}`
         : `\n<details>\n<summary>${htmlCode(section.plan)}</summary>\n\n${text}\n</details>\n`;
@@ -148,7 +173,7 @@ function fittingTexts(sections: readonly PlanSection[], room: number): string[] 
       shown[at] = framed;
     }
   };
-  for (const isUrgent of [true, false])
-    for (let step = 1; step <= sectionLengths.length; step += 1) lengthen(isUrgent, step);
+  const steps = Math.max(0, ...sections.map(({ texts }) => texts.length));
+  for (const isUrgent of [true, false]) for (let step = 1; step <= steps; step += 1) lengthen(isUrgent, step);
   return shown;
 }

@@ -28,8 +28,8 @@ import { clearUnpublished, markUnpublished, readUnpublished } from '../../store/
 import { ledgerPrefix, lineOfKey, scopePartition } from '../../table/keys.ts';
 import type { Read } from '../../table/read-ahead.ts';
 import { buildReport } from '../report/build-report.ts';
-import { showPreviewDenial } from './github/denial-comment.ts';
 import { showDroppedCommand } from './github/dropped-command.ts';
+import { showMergeResult } from './github/merge-comment.ts';
 import { commentOnMergedPullRequest } from './github/merged-comment.ts';
 import { showPartialComment } from './github/partial-comment.ts';
 import { commentRead, readSection, showSection } from './github/plans-comment.ts';
@@ -68,11 +68,11 @@ async function publishOnce(ports: Ports, run: Run, result: RunReport): Promise<b
   const isHotfixPosted = await postHotfixNotice(ports, run);
   const isInSlack = (await showResultOnCard(ports, run, report)) && isHotfixPosted;
   const isCommented = (await showOnPullRequest(ports, run, report)) && (await showDroppedCommand(ports, run, report));
-  const isDenialShown = await showPreviewDenial(ports, run, report);
+  const isMergeShown = await showMergeResult(ports, run, report);
   const isOnlyEnded = hasNothingToReport(report) && !hasOwnCheck(run) && !traitsOf(run).hasReadOnlyAccess;
   await showReportOnCheck(ports, run, report, isOnlyEnded ? { when: (writer) => ownsCheck(run, writer) } : {});
   const isRecorded = await showDeploymentResult(ports, run, report);
-  return isInSlack && isCommented && isDenialShown && isRecorded;
+  return isInSlack && isCommented && isMergeShown && isRecorded;
 }
 
 const showOnPullRequest = async (ports: Ports, run: Run, report: ShownReport): Promise<boolean> =>

@@ -21,6 +21,7 @@ import { reviewsOnce } from '../../policy/review-once.ts';
 import { windowsOf } from '../../policy/windows.ts';
 import type { MergeResult } from '../../ports/code-host.ts';
 import { endingAdvice } from '../../render/text/approval/hold-commands.ts';
+import { showMergeRerun } from '../../reporting/publish/github/merge-comment.ts';
 import type { Ports } from '../../runtime/ports.ts';
 import { findActiveFreeze, frozenProblem } from '../../store/freezes/active-freeze.ts';
 import { readHead } from '../../store/ledger/head.ts';
@@ -37,6 +38,7 @@ import { approvalSettings } from './plan-for-approval.ts';
 
 /** A plan takes no lease. An outdated commit is planned with a warning. */
 export async function preparePlan(base: Ports, run: Run): Promise<void> {
+  await showMergeRerun(base, run);
   const { files } = await prefetchForStep(base, { ...run, plan: run.plan.path });
   const ports = traitsOf(run).hasReadOnlyAccess ? await atMergeResult(files, run) : files;
   if (!ports) return;

@@ -31,3 +31,4 @@ steps:
         conclusion: neutral
         title: No merge result to plan
         says: [behind main and conflicts with it, "!already applied"]
+      comment: ["⚠️ Lockkeeper, `production` after merge: No merge result to plan", conflicts with it]

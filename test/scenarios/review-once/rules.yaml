@@ -28,7 +28,7 @@ steps:
   - push: true
     plan:
       - { id: db, adapter: neon, op: branch, name: db }
-    expect: { check: { says: 1 from sam }, comment: [No rule denies it any more, "!0 of 1"] }
+    expect: { check: { says: 1 from sam }, comment: [1 from sam, "!will be denied"] }
   - comment: /lockkeeper approve $digest
     as: robin
     expect: { check: { says: [1 of 2, 1 from sam] } }

@@ -24,4 +24,4 @@ steps:
       comment: [its release will be denied, no copies, "branch:copy"]
   - push: true
     plan: [{ id: db, adapter: neon, op: branch, name: live }, *env]
-    expect: { status: complete, check: success, comment: [No rule denies it any more, "!will be denied"] }
+    expect: { status: complete, check: success, comment: [Partly planned, "!will be denied"] }

@@ -8,7 +8,7 @@ import { selectLines } from '../../../lifecycle/plan/select-lines.ts';
 import type { Purpose, Selected } from '../../../model/run/purpose/purpose.ts';
 import type { Ports } from '../../../runtime/ports.ts';
 import { createRun, type NewRun } from '../../../store/runs/create-run.ts';
-import { openScopes } from './merge-preview.ts';
+import { openScopes, replanMerge } from './merge-preview.ts';
 import { attempt, type CommentRequest, refusal } from './request.ts';
 import { closedError, defaultBranchScopes, findTarget, replyOf, selectScopes, startOf } from './scopes.ts';
 
@@ -20,7 +20,8 @@ const usage: Advice = [
 
 /**
  * Handles the comment `plan|apply --only <line>`, for the pull request's previews or, once merged, for the default
- * branch. It needs write access, like `retry`. `--replace` deletes, so it is authorized like `recreate`.
+ * branch. It needs write access, like `retry`. `--replace` deletes, so it is authorized like `recreate`. Without `--only`,
+ * `plan` repeats the merge previews.
  */
 export async function handleReleaseComment(
   ports: Ports,
@@ -28,9 +29,16 @@ export async function handleReleaseComment(
   { verb, selection, fault }: NonNullable<CommentCommand['release']>,
 ): Promise<string | undefined> {
   const { event, repository } = request;
+  const isWholePlan = verb === 'plan' && !selection && fault === undefined;
+  if (isWholePlan && (await replanMerge(ports, request))) return undefined;
   if (!selection) {
     const about = { pullRequest: event.comment.pullRequest, takesLineComments: true };
-    return refusal(ports, request, usageError(fault ?? 'Its flags are invalid.', ...usage).problem, about);
+    return refusal(
+      ports,
+      request,
+      usageError(fault ?? 'It needs --only with the id of a line.', ...usage).problem,
+      about,
+    );
   }
   const target = await findTarget(ports, request);
   const { pull, tip } = target;

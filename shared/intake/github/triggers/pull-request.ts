@@ -6,6 +6,7 @@ import { planFileAt } from '../../../plan/plan-path.ts';
 import { scopeName } from '../../../plan/scope.ts';
 import { type EventRun, environmentPolicy, isExcludedBot, isProtected, runsFor } from '../../../policy/policy.ts';
 import type { PullRequest, Repository } from '../../../ports/code-host.ts';
+import { announceMerges, closeMerges } from '../../../reporting/publish/github/merge-comment.ts';
 import type { Ports } from '../../../runtime/ports.ts';
 import { hasHead } from '../../../store/ledger/head.ts';
 import { scopesOfBranch } from '../../../store/previews/in-the-way.ts';
@@ -17,7 +18,7 @@ import { findPolicy, policyOrDefaults, showBrokenPolicy } from '../../requests/p
 import { listScopeAddresses } from '../../requests/scopes.ts';
 import { planOfScope } from '../../requests/stored-plans.ts';
 import { type RunTrigger, triggerOf } from '../../requests/trigger.ts';
-import { planMerge } from './plan-merge.ts';
+import { planMerge, showUnplannableMerge } from './plan-merge.ts';
 import { changesEligibility, checkEligibility, checkPathsAgain } from './preview-events.ts';
 import { showExcludedBot, showFork, showNothingToDo, showStillManaged } from './skipped-checks.ts';
 
@@ -41,7 +42,7 @@ export async function handlePullRequest(
   // The sweep's event is outdated if the pull request has changed again.
   if (isRecovered(event) && (pull?.head.sha !== headSha || pull.open === (event.action === 'closed'))) return;
   const cleanUp = async (trigger: RunTrigger) =>
-    void (await startCleanupRuns(ports, automatic(trigger), repository, at));
+    void (await startCleanupRuns(ports, automatic(trigger), repository, at, pull));
   if (event.action === 'closed') return handleState(ports, event, { repository, scope, state: closedState }, cleanUp);
   if (!pull)
     return ports.log.warn('pull request not found on GitHub', {
@@ -78,7 +79,8 @@ export async function previewMerge(
   if (!pull.open || pull.head.sha !== commit) return;
   if (broken) return showBrokenPolicy(ports, repository, commit, broken);
   if (isExcludedBot(policy, pull)) return showExcludedBot(ports, repository, policy, pull);
-  if (targetsDefaultBranch(repository, pull)) await planMerge(ports, trigger, repository, policy, commit);
+  if (targetsDefaultBranch(repository, pull)) await planMerge(ports, trigger, repository, policy, pull);
+  else await announceMerges(ports, { repository, pullRequest: pull.number }, policy, []);
 }
 
 export const targetsDefaultBranch = ({ defaultBranch }: Repository, { base }: PullRequest): boolean =>
@@ -108,7 +110,11 @@ export async function startPullRequestRuns(
 ): Promise<Policy | undefined> {
   const { policy, broken } = await findPolicy(ports, repository);
   const isCurrentHead = pull.open && pull.head.sha === commit;
-  if (broken) return isCurrentHead ? void (await showBrokenPolicy(ports, repository, commit, broken)) : undefined;
+  if (broken) {
+    if (!isCurrentHead) return undefined;
+    await showBrokenPolicy(ports, repository, commit, broken);
+    return void (await showUnplannableMerge(ports, repository, pull, broken));
+  }
   const runs = runsFor(policy, { kind: 'pull_request' });
   if (isCurrentHead && runs.length === 0) await showNothingToDo(ports, repository, policy, commit);
   if (isExcludedBot(policy, pull)) {
@@ -116,20 +122,22 @@ export async function startPullRequestRuns(
     return policy;
   }
   const at = { number: pull.number, commit, branch: pull.head.branch };
+  const previewed: string[] = [];
   for (const each of runs) {
     const run = buildPullRequestRun(trigger, repository, at, each);
     if (await trigger.exists?.(run)) continue;
     const leaseFirst = isCurrentHead && mayLeaseFirst(ports, policy, each);
-    if (await planFileAt(ports.codeHost, repository, each.path, commit))
+    if (await planFileAt(ports.codeHost, repository, each.path, commit)) {
+      previewed.push(each.plan);
       await createRun(
         ports,
         trigger.start,
         await afterRemovalOf(ports, leaseFirst ? { ...run, leaseFirst } : run, earlier),
       );
-    else if (isCurrentHead) await showStillManaged(ports, run, policy);
+    } else if (isCurrentHead) await showStillManaged(ports, run, policy);
   }
   if (isCurrentHead && targetsDefaultBranch(repository, pull))
-    await planMerge(ports, trigger, repository, policy, commit);
+    await planMerge(ports, trigger, repository, policy, pull, previewed);
   return policy;
 }
 
@@ -149,8 +157,11 @@ async function startCleanupRuns(
   trigger: RunTrigger,
   repository: Repository,
   at: PullRequestCommit,
+  pull: PullRequest | undefined,
 ): Promise<void> {
   const policy = await policyOrDefaults(ports, repository);
+  if (pull?.open === false)
+    await closeMerges(ports, { repository, pullRequest: at.number }, policy, pull.merged === true);
   const named = runsFor(policy, { kind: 'pull_request' });
   for (const address of await listScopeAddresses(ports, repository, scopeOf(repository, at), named)) {
     const { plan, environment } = address;

@@ -18,7 +18,7 @@ import { readIntactRun, readRun } from '../../../store/runs/run-store.ts';
 import { findPolicy, isPolicyCheck, showFixedPolicy } from '../../requests/policy.ts';
 import { triggerOf } from '../../requests/trigger.ts';
 import { checkMergeGroup, isQueueBranch } from './merge-group.ts';
-import { isPlannedLaterCheck } from './plan-merge.ts';
+import { isPlannedLaterCheck } from './planned-later.ts';
 import { previewMerge, startPullRequestRuns } from './pull-request.ts';
 import { startDefaultBranchRuns } from './push.ts';
 import { isStillManagedCheck, showFork } from './skipped-checks.ts';

@@ -1,4 +1,4 @@
-/** The comment that all plans of an environment share on a pull request. Each plan stores its section, and one writer at a time joins them. */
+/** The comment that an environment's plans and the merge previews share on a pull request. Each stores its section, and one writer at a time joins them. */
 
 import { together } from '../../../async/together.ts';
 import type { Problem } from '../../../errors/error.ts';
@@ -7,21 +7,34 @@ import { number, record, text, texts } from '../../../json/shape.ts';
 import type { HostChannels, Repository } from '../../../ports/code-host.ts';
 import type { Item, Key } from '../../../ports/table.ts';
 import { linkedComment } from '../../../render/github/console-links.ts';
+import { isMergeSection, renderJoinedComment } from '../../../render/github/joined-comment.ts';
 import {
   type CommentTopic,
   type PlanSection,
-  renderPlansComment,
   sectionOfComment,
   sharedMarker,
 } from '../../../render/github/plans-comment.ts';
 import { inConsole } from '../../../render/text/console-page.ts';
 import { runTtl } from '../../../store/runs/run-log.ts';
 import { unchangedSince } from '../../../table/damaged.ts';
-import { commentOutboxKey, sectionKey, sectionPrefix } from '../../../table/outbox-keys.ts';
+import {
+  commentOutboxKey,
+  mergeSectionKey,
+  mergeSectionPrefix,
+  sectionKey,
+  sectionPrefix,
+} from '../../../table/outbox-keys.ts';
 import type { Read } from '../../../table/read-ahead.ts';
 import { write } from '../../../table/write.ts';
 import { isOvertaken, type Origin } from '../outbox/origin.ts';
-import { claimWith, deferWith, type OutboxItem, type OutboxPorts, sendClaimed } from '../outbox/outbox.ts';
+import {
+  claimWith,
+  deferWith,
+  leaveToNextWriter,
+  type OutboxItem,
+  type OutboxPorts,
+  sendClaimed,
+} from '../outbox/outbox.ts';
 
 export interface CommentPlace {
   readonly repository: Repository;
@@ -76,57 +89,100 @@ export async function showSection(
   origin: Origin,
   isFormer: (plan: string) => Promise<boolean> = async () => false,
 ): Promise<Problem | undefined> {
-  const { repository, ...place } = at;
-  const key = keyOf(at);
-  const items = await ports.table.query(key.pk, commentRead(at).prefix);
-  const known = items.find(({ sk }) => sk === key.sk) as PlansItem | undefined;
-  const stored = sectionItems(items);
-  const earlier = stored.find((item) => item.section.plan === section.plan);
+  const comment = await readComment(ports, at);
+  const earlier = itemOf(comment, section);
   if (isOvertaken(origin, earlier?.origin)) return undefined;
   const wasDropped = earlier !== undefined && !isShown(earlier.section);
   if (wasDropped && (await isFormer(section.plan))) return undefined;
   // `isFormer` reads the policy, so it is asked only about sections that have not changed since this plan's previous run started.
   const { startedAt } = (!wasDropped && earlier?.origin) || origin;
-  const others: PlanSection[] = [];
-  for (const item of stored.filter((each) => each !== earlier)) {
+  const updates: SectionUpdate[] = [{ section, origin }];
+  for (const item of comment.items.filter((each) => each !== earlier && !isMergeSection(each.section))) {
     const isDue = isShown(item.section) && (item.origin?.at ?? '') < startedAt && (await isFormer(item.section.plan));
-    others.push(
-      isDue ? await saveSection(ports, key, { ...item.section, texts: [] }, item.origin, item) : item.section,
-    );
+    if (isDue) updates.push({ section: { ...item.section, texts: [] }, origin: item.origin });
   }
-  const request = { type: 'plans' as const, repository, place, latest: section.commit };
-  const [own, claimed] = await together([
-    saveSection(ports, key, section, origin, earlier),
-    claimWith(ports, key, known, request),
-  ]);
-  if (!claimed) return void (await deferWith(ports, key, known, request));
-  return sendClaimed(ports, claimed, () => sendSections(ports, claimed, [own, ...others]));
+  return showSections(ports, comment, updates);
 }
 
-const isShown = ({ texts }: PlanSection): boolean => texts.length > 0;
+export interface StoredComment {
+  readonly at: CommentPlace;
+  readonly known: PlansItem | undefined;
+  readonly items: readonly SectionItem[];
+}
+
+export async function readComment({ table }: Pick<OutboxPorts, 'table'>, at: CommentPlace): Promise<StoredComment> {
+  const { pk, sk } = keyOf(at);
+  const items = await table.query(pk, commentRead(at).prefix);
+  return { at, known: items.find((item) => item.sk === sk) as PlansItem | undefined, items: sectionItems(items) };
+}
+
+export interface SectionUpdate {
+  readonly section: PlanSection;
+  /** Without one, it never replaces a section that another writer has stored meanwhile. */
+  readonly origin: Origin | undefined;
+  /** Must hold for the section that it would replace. */
+  readonly when?: (found: PlanSection | undefined) => boolean;
+}
+
+export const isSameSection = (one: PlanSection, other: PlanSection): boolean =>
+  one.plan === other.plan && one.environment === other.environment;
+
+const itemOf = ({ items }: StoredComment, section: PlanSection): SectionItem | undefined =>
+  items.find((item) => isSameSection(item.section, section));
+
+const replaces = ({ origin, when }: SectionUpdate, found: SectionItem | undefined): boolean =>
+  !(origin && isOvertaken(origin, found?.origin)) && when?.(found?.section) !== false;
+
+/**
+ * Stores the sections that are not too late, and writes the comment once. Returns why GitHub refused that write, which will be repeated.
+ * @param storesOnly another write is about to follow, which will show them.
+ */
+export async function showSections(
+  ports: OutboxPorts,
+  comment: StoredComment,
+  all: readonly SectionUpdate[],
+  { storesOnly = false } = {},
+): Promise<Problem | undefined> {
+  const updates = all.filter((update) => replaces(update, itemOf(comment, update.section)));
+  if (!updates[0]) return undefined;
+  const { repository, ...place } = comment.at;
+  const [key, { known }] = [keyOf(comment.at), comment];
+  const request = { type: 'plans' as const, repository, place, latest: updates[0].section.commit };
+  const saving = together(updates.map((update) => saveSection(ports, key, update, itemOf(comment, update.section))));
+  if (storesOnly && (await saving) && (await leaveToNextWriter(ports, key, known, request))) return undefined;
+  const [saved, claimed] = await together([saving, claimWith(ports, key, known, request)]);
+  if (!claimed) return void (await deferWith(ports, key, known, request));
+  const others = comment.items
+    .map(({ section }) => section)
+    .filter((section) => !saved.some((own) => isSameSection(own, section)));
+  return sendClaimed(ports, claimed, () => sendSections(ports, claimed, [...saved, ...others]));
+}
+
+export const isShown = ({ texts }: PlanSection): boolean => texts.length > 0;
 
 export async function sendPlansComment(ports: OutboxPorts, item: PlansItem): Promise<Partial<PlansItem>> {
-  const sections = sectionItems(await ports.table.query(item.pk, sectionPrefix)).map(({ section }) => section);
+  const sections = sectionItems(await ports.table.query(item.pk, '')).map(({ section }) => section);
   return sections.length === 0 ? {} : sendSections(ports, item, sections);
 }
 
-/** Returns the plan's current section. */
+/** Returns the current section. */
 async function saveSection(
   ports: OutboxPorts,
   comment: Key,
-  section: PlanSection,
-  origin: Origin | undefined,
+  update: SectionUpdate,
   earlier?: SectionItem,
 ): Promise<PlanSection> {
-  const ttl = runTtl(ports.clock.now());
-  const put = { format: 1, section, ...(origin && { origin }), ttl };
-  const unchanged = unchangedSince(earlier as Item | undefined);
-  const result = await write(ports, sectionKey(comment, section.plan), { put }, unchanged);
+  const { section, origin } = update;
+  const key = isMergeSection(section)
+    ? mergeSectionKey(comment, section.plan, section.environment)
+    : sectionKey(comment, section.plan);
+  const put = { format: 1, section, ...(origin && { origin }), ttl: runTtl(ports.clock.now()) };
+  const result = await write(ports, key, { put }, unchangedSince(earlier as Item | undefined));
   if (result.won) return section;
   const found = result.found as SectionItem | undefined;
-  return found && isSectionItem(found) && (!origin || isOvertaken(origin, found.origin))
+  return found && isSectionItem(found) && (!origin || !replaces(update, found))
     ? found.section
-    : saveSection(ports, comment, section, origin, found);
+    : saveSection(ports, comment, update, found);
 }
 
 async function sendSections(
@@ -142,8 +198,11 @@ async function sendSections(
       ? await takeOverComments(ports, host, item, stored)
       : { sections: stored, id: item.hostId, obsolete: [] };
   const shown = found.sections.filter(isShown);
-  if (shown.length === 0) return {};
-  const { marker, body: joined } = renderPlansComment(place.topic, place.environment, shown);
+  if (shown.length === 0) {
+    if (found.id !== undefined) await host.deleteComment(repository, found.id);
+    return { sent: '' };
+  }
+  const { marker, body: joined } = renderJoinedComment(place.topic, place.environment, shown);
   const body = linkedComment(joined, inConsole(ports, repository));
   const sent = sha256(body);
   if (sent === item.sent && !item.unsure) return {};
@@ -151,7 +210,8 @@ async function sendSections(
     exact: item.hostId === undefined,
   });
   for (const id of found.obsolete) await host.deleteComment(repository, id);
-  if (shown.length === 1) return { hostId, sent };
+  const plans = new Set(shown.map(({ plan }) => plan).filter(Boolean));
+  if (plans.size <= 1) return { hostId, sent };
   // The pause doubles, so the first results appear at once and thirty plans still take only a few writes.
   const writes = (item.burst?.commit === latest ? item.burst.writes : 0) + 1;
   return {
@@ -175,18 +235,20 @@ async function takeOverComments(
   const [sections, obsolete]: [PlanSection[], number[]] = [[...stored], []];
   for (const comment of comments) {
     const section = sectionOfComment(topic, environment, comment.body);
-    if (section && !sections.some(({ plan }) => plan === section.plan))
-      sections.push(await saveSection(ports, item, section, undefined));
+    if (section && !sections.some((known) => isSameSection(known, section)))
+      sections.push(await saveSection(ports, item, { section, origin: undefined }));
     if (section && comment.id !== id) obsolete.push(comment.id);
   }
   return { sections, id, obsolete };
 }
 
 const isSectionItem = record(
-  { section: record({ plan: text, commit: text, texts }), writeId: text },
+  { section: record({ plan: text, commit: text, texts }, { environment: text }), writeId: text },
   { origin: record({ run: text, startedAt: text, progress: number, at: text }) },
 );
 
 /** A damaged section is left out until its plan's next result replaces it. */
 const sectionItems = (items: readonly Item[]): SectionItem[] =>
-  items.filter((item) => item.sk.startsWith(sectionPrefix) && isSectionItem(item)) as unknown as SectionItem[];
+  items.filter(
+    (item) => [sectionPrefix, mergeSectionPrefix].some((prefix) => item.sk.startsWith(prefix)) && isSectionItem(item),
+  ) as unknown as SectionItem[];

@@ -88,6 +88,18 @@ export async function deferWith(
   return won;
 }
 
+/** Makes the next writer read the content again, without asking for one. Returns false if the item is in use or no longer `known`. */
+export async function leaveToNextWriter(
+  ports: BasePorts,
+  key: Key,
+  known: OutboxItem | undefined,
+  request: OutboxRequest,
+): Promise<boolean> {
+  if (known?.claim !== undefined) return false;
+  const { status: _status, ...change } = changeOf(ports, request);
+  return (await write(ports, key, (version) => ({ set: { ...change, version } }), stillIs(known))).won;
+}
+
 /**
  * Stores the content and sends it, or leaves it to a queued writer.
  * @param requestFor returns undefined to leave the item as it is.
@@ -200,7 +212,7 @@ async function claim<T extends OutboxItem>(
     : undefined;
 }
 
-function changeOf({ clock }: BasePorts, request: OutboxRequest): object {
+function changeOf({ clock }: BasePorts, request: OutboxRequest) {
   const now = clock.now();
   return { ...request, format: 1, status: unsent, changedAt: now, ttl: runTtl(now) };
 }
