@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { relative, resolve } from 'node:path';
-import { pulumiEnvironment } from '../../../shared/iac/pulumi/commands/arguments.ts';
+import { noSuchStackExitCode, pulumiEnvironment } from '../../../shared/iac/pulumi/commands/arguments.ts';
 import {
   causeOf,
   diagnosticOfExit,
@@ -40,6 +40,8 @@ export async function pulumi(
   if (end.end === 'exited' && end.stderr !== '') job.log.append(end.stderr);
   return end;
 }
+
+export const isStackMissing = (end: ToolExit): boolean => end.end === 'exited' && end.exit === noSuchStackExitCode;
 
 /** Appends a Pulumi diagnostic to the tool output. */
 export const logMessage =
@@ -83,8 +85,12 @@ export function callFailed(
     });
   }
   const how = end.exit === null ? 'was killed' : 'failed';
-  return new ToolFailed({ cause, message: `${what} ${how}.`, diagnostics, ...more });
+  const advice = isStackMissing(end) && !job.work.destroys && !job.work.root.creates ? ` ${missingStackAdvice}` : '';
+  return new ToolFailed({ cause, message: `${what} ${how}.${advice}`, diagnostics, ...more });
 }
+
+const missingStackAdvice =
+  'Check the line’s `stack`. For a new stack, run `pulumi stack init`, or set `create: true` on the line.';
 
 const maskLock = (job: StackContext, lock: ToolFailure['lock']): NonNullable<ToolFailure['lock']> =>
   Object.fromEntries(Object.entries(lock ?? {}).map(([name, text]) => [name, job.log.mask(text)]));

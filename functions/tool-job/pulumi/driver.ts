@@ -10,8 +10,9 @@ import type { ApplyResult, PlanToApply, StackContext, StackDriver } from '../sta
 import { rejectMissingOutputs, rejectMissingTargets } from '../stack/validate.ts';
 import { readOutputs, update } from './apply.ts';
 import { driftBeforeWrite, liveDrift, recordedDrift } from './drift.ts';
-import { preview, type SavedPreview, savedPlan, unpackSavedPlan } from './plan.ts';
-import { prepare, versionOf } from './prepare.ts';
+import { type PreviewOptions, preview, type SavedPreview, savedPlan, unpackSavedPlan } from './plan.ts';
+import { install, versionOf } from './prepare.ts';
+import { prepareSettings, setConfig } from './settings.ts';
 import { exportState, readStateFacts, withSecretsHidden } from './state.ts';
 
 interface PreviewWithDrift {
@@ -40,7 +41,8 @@ function markDriftRepairs(
 const withoutReads = (changes: readonly StackChange[]): StackChange[] =>
   changes.filter(({ actions }) => actions.join() !== 'read');
 
-export function pulumiDriver(job: StackContext): StackDriver {
+/** The driver of a stack that exists. Backend credentials come from the environment that the policy defines. */
+export function pulumiDriver(job: StackContext, supply?: PreviewOptions['supply']): StackDriver {
   const { work } = job;
   /** The plan that this job created, if any. */
   let ownPlan: { readonly planned: SavedPreview; readonly refresh: boolean } | undefined;
@@ -68,7 +70,7 @@ export function pulumiDriver(job: StackContext): StackDriver {
 
   /** Runs the preview, then the drift check. Plans a repair only if this check finds drift. */
   async function previewWithDrift(checksDrift: boolean): Promise<PreviewWithDrift> {
-    const planned = await preview(job, { refresh: false }).catch(rethrowWithRecordedState);
+    const planned = await preview(job, { refresh: false, supply }).catch(rethrowWithRecordedState);
     if (work.destroys === true || (!checksDrift && work.refresh !== true))
       return { planned, drift: [], refresh: false };
     if (work.refresh !== true) return { planned, drift: await driftBeforeWrite(job, planned.changes), refresh: false };
@@ -123,13 +125,16 @@ export function pulumiDriver(job: StackContext): StackDriver {
       });
     }
     if (file !== undefined) unpackSavedPlan(file);
-    return update(job, { planned, refresh, skipPreview: false, file });
+    return update(job, { planned, refresh, skipPreview: false, file: file ?? planned.file });
   }
 
   const maskAndRethrow = (thrown: unknown): Promise<never> => withSecretsHidden(job, thrown);
   return {
     version: () => versionOf(job),
-    prepare: () => prepare(job),
+    async prepare() {
+      await install(job);
+      await setConfig(job, (await prepareSettings(job)).config);
+    },
     readState: () => readStateFacts(job),
     plan: (version) => plan(version).catch(maskAndRethrow),
     apply: (approved) => apply(approved).catch(maskAndRethrow),

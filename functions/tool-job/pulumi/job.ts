@@ -3,6 +3,7 @@ import { ToolFailed } from '../diagnostics/tool-failed.ts';
 import { stackJob } from '../stack/stack-job.ts';
 import { versionArgument } from '../toolchain/launchers.ts';
 import { openToolchain } from '../toolchain/toolchain.ts';
+import { creatingDriver } from './creating-driver.ts';
 import { pulumiDriver } from './driver.ts';
 import { managerOfProject } from './package-manager.ts';
 
@@ -11,7 +12,7 @@ export const pulumiJob = stackJob({
     const manager = managerOfProject(job.tree, job.work.root.path);
     const toolchain = openToolchain(job, job.tree, manager);
     const run = toolchain.runIn(job.root);
-    const driver = pulumiDriver({ ...job, run });
+    const driver = (job.work.root.creates ? creatingDriver : pulumiDriver)({ ...job, run });
 
     /** Without its manager, Pulumi would install with npm and ignore the lock file. */
     async function requireManager(): Promise<void> {

@@ -10,6 +10,7 @@ import {
   streamingEnvironment,
 } from '../../../shared/iac/pulumi/commands/arguments.ts';
 import { valuesOfSteps } from '../../../shared/iac/pulumi/commands/change.ts';
+import type { PulumiStep } from '../../../shared/iac/pulumi/commands/event.ts';
 import {
   buildPreview,
   type Preview,
@@ -40,18 +41,25 @@ export interface SavedPreview extends Preview, DescribedValues {
   readonly file?: string;
 }
 
+export interface PreviewOptions {
+  /** Compare with live resources, so that the plan reverts drift. */
+  readonly refresh: boolean;
+  /** Gets the steps of a failed preview, and returns true if it has supplied something that they lacked. The preview then runs again. */
+  readonly supply?: ((steps: readonly PulumiStep[]) => Promise<boolean>) | undefined;
+}
+
 /**
  * Previews an update, or a destroy if `work.destroys` is set. Pulumi cannot save a destroy plan.
- * @param refresh compare with live resources, so that the plan reverts drift.
  * @throws ToolFailed `plan-failed`, `busy`, `not-understood`, `output-too-large`, `timed-out`, `stopped`
  */
-export async function preview(job: StackContext, { refresh }: { readonly refresh: boolean }): Promise<SavedPreview> {
+export async function preview(job: StackContext, { refresh, supply }: PreviewOptions): Promise<SavedPreview> {
   const file = job.work.destroys === true ? undefined : join(job.folder, 'plan.json');
   const what = file === undefined ? 'pulumi destroy --preview-only' : 'pulumi preview';
   const { end, events } = await runPreview(job, file, refresh);
   const printed = end.end === 'exited' ? end.stdout : undefined;
   const output = outputOf(job, end, events ?? printed, what);
   if (!isSuccess(end) || output === undefined) {
+    if (output && (await supply?.(output.steps))) return preview(job, { refresh, supply });
     rejectUnknownUrns(job, end, output);
     throw callFailed(job, end, { what, cause: 'plan-failed', messages: output?.messages ?? [] });
   }

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { configSetArgs, installArgs, versionArgs } from '../../../shared/iac/pulumi/commands/arguments.ts';
+import { installArgs, versionArgs } from '../../../shared/iac/pulumi/commands/arguments.ts';
 import { ToolFailed } from '../diagnostics/tool-failed.ts';
 import type { StackContext } from '../stack/driver.ts';
 import { validateVersion } from '../stack/validate.ts';
@@ -24,30 +24,18 @@ export function stackOf({ work }: StackContext): string {
   return work.root.stack;
 }
 
-/**
- * Installs packages and plugins, and writes the line's configuration to the job's copy of the stack settings. Backend credentials come from
- * the environment that the policy defines.
- * @throws ToolFailed `source-unusable`, `init-failed`
- */
-export async function prepare(job: StackContext): Promise<void> {
-  const { work, root } = job;
-  const stack = stackOf(job);
-  if (!['yaml', 'yml', 'json'].some((extension) => existsSync(join(root, `Pulumi.${extension}`))))
-    throw new ToolFailed({ cause: 'source-unusable', message: `There is no Pulumi project in ${work.root.path}.` });
+/** In the order in which Pulumi looks for it. @throws ToolFailed `source-unusable` */
+export function projectFileOf({ work, root }: StackContext): string {
+  const file = ['json', 'yaml', 'yml'].map((extension) => join(root, `Pulumi.${extension}`)).find(existsSync);
+  if (file !== undefined) return file;
+  throw new ToolFailed({ cause: 'source-unusable', message: `There is no Pulumi project in ${work.root.path}.` });
+}
+
+/** Installs packages and plugins. @throws ToolFailed `source-unusable`, `init-failed` */
+export async function install(job: StackContext): Promise<void> {
+  projectFileOf(job);
   const installed = await pulumi(job, installArgs);
   // Package managers explain a failure on either stream.
   if (installed.end === 'exited') job.log.append(installed.stdout.toString('utf8'));
   requireSuccess(job, installed, { what: 'pulumi install', cause: 'init-failed' });
-  for (const [name, value] of Object.entries(work.variables)) {
-    const args = configSetArgs(
-      stack,
-      name,
-      work.secretVariables.includes(name) || Boolean(work.structured?.[name]?.secrets?.length),
-    );
-    // Pulumi strips one trailing newline.
-    requireSuccess(job, await pulumi(job, args, { input: `${value}\n` }), {
-      what: 'pulumi config set',
-      cause: 'init-failed',
-    });
-  }
 }

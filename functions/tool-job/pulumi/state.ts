@@ -23,16 +23,21 @@ export async function exportState(job: StackContext): Promise<ExportedState | un
   return document === undefined ? undefined : orUndefined(() => parseExportedState(document));
 }
 
-export async function readStateFacts(job: StackContext): Promise<StateFacts | undefined> {
+export const readStateFacts = async (job: StackContext): Promise<StateFacts | undefined> =>
+  stateFactsOf(await exportDocument(job, false), locationOf(job), holdsInputSecret(job.work));
+
+export const emptyStateFacts = (job: StackContext): StateFacts => ({
+  location: locationOf(job),
+  resources: [],
+  providers: [],
+});
+
+function locationOf(job: StackContext): string {
   const { work, root } = job;
   const project = ['yaml', 'yml', 'json']
     .map((extension) => optionalText(join(root, `Pulumi.${extension}`)))
     .join('\n');
-  return stateFactsOf(
-    await exportDocument(job, false),
-    stateLocation(project, stackOf(job), work.environment),
-    holdsInputSecret(work),
-  );
+  return stateLocation(project, stackOf(job), work.environment);
 }
 
 async function exportDocument(job: StackContext, secrets: boolean): Promise<Json | undefined> {

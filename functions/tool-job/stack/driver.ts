@@ -73,7 +73,7 @@ export interface StackDriver {
 export interface StackSupport {
   open(
     job: StackContext &
-      Pick<JobContext, 'home' | 'runIn' | 'load' | 'install' | 'ending' | 'path' | 'inherited'> & {
+      Pick<JobContext, 'home' | 'runIn' | 'load' | 'install' | 'ending' | 'path' | 'inherited' | 'observe'> & {
         readonly tree: SourceTree;
       },
   ): StackDriver;

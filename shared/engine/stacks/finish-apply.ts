@@ -27,7 +27,7 @@ import { blockedChanges, excludedResult, progressFields, stackDrift, stackNames,
 import type { ToolRunStatus } from './job/run.ts';
 import { keptDriftResult } from './other-lines-drift.ts';
 import { interruptedEntry, withPreviousRevision } from './restore.ts';
-import { relistState } from './state/accept-state.ts';
+import { recordCreation, relistState } from './state/accept-state.ts';
 import {
   deletableAddresses,
   finalizedEntry,
@@ -69,7 +69,7 @@ export async function finishApply(
     throw new Error(`The tool job for line ${line.spec.id} returned a plan instead of applying`);
   const toolResult = await stackResult(ports, { run: run.id, line: line.spec.id }, resolved, outcome);
   return outcome.did === 'failed'
-    ? recordFailure(job, record, outcome, toolResult, ran)
+    ? recordFailure(await recordCreation(job, outcome), record, outcome, toolResult, ran)
     : recordSuccess(job, record, outcome, toolResult);
 }
 

@@ -4,6 +4,7 @@ import { ownAdviceOf, type Problem, withAdvice } from '../../errors/error.ts';
 import type { RunnerReport } from '../../iac/jobs/runner-limits.ts';
 import { unwrapObjectKey } from '../../iac/jobs/stored-object.ts';
 import { unownedAddresses } from '../../iac/values/compare-changes.ts';
+import { definedFields } from '../../json/defined-fields.ts';
 import type { Effect } from '../../model/approval/effect.ts';
 import { type StateFacts, stateId } from '../../model/iac/state-facts.ts';
 import { isJobOpen, type ToolRecord } from '../../model/iac/tool-record.ts';
@@ -113,7 +114,11 @@ async function undoStack(
   const ran = await runUnderLease(
     job,
     job,
-    stackRequest(job, resolved, { ...buildDestroyCommand(job, resolved, only), ...expected }),
+    stackRequest(job, resolved, {
+      ...buildDestroyCommand(job, resolved, only),
+      ...expected,
+      ...definedFields({ deletesStack: entry.record.created }),
+    }),
   );
   if ('later' in ran) return ran;
   const found = stateToJudge(ran);
@@ -362,7 +367,7 @@ export function destroyProblem(
 ): Problem {
   const problem = failureProblem(failure, runner, line);
   const forget = forgetStep(line.spec.id, run, entry);
-  // A tool that never creates its stacks fails like this once the stack is removed.
+  // A line that does not create its stack fails like this once the stack is removed.
   if (!failure.observed && (failure.cause === 'init-failed' || failure.cause === 'plan-failed'))
     return withAdvice(problem, ...ownAdviceOf(problem), {
       ...forget,

@@ -44,6 +44,8 @@ export interface StackTool extends Program {
   readonly engines?: readonly Tool[];
   /** For a wrapper that runs only one of its `engines`: which. */
   chooseEngine?(environment: Readonly<Record<string, string>>, hasVersionFile: (tool: Tool) => boolean): Tool;
+  /** The parameter of a line that selects one of a folder's stacks. Default: `workspace`. */
+  readonly stackParam?: string;
   /** The environment variable that selects another stack in the same folder. */
   readonly stackVariable?: string;
   /** Whether the policy's `TF_CLI_ARGS_init` can select its backend. */

@@ -39,6 +39,7 @@ export const stateFacts = z.object({
   parts: z.array(digest).max(maxParts).optional(),
   content: z.string().max(200).optional(),
   fixed: z.literal(true).optional(),
+  absent: z.literal(true).optional(),
   deleted: z.literal(true).optional(),
   values: values.optional(),
 });

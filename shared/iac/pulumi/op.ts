@@ -4,7 +4,7 @@ import type { StackLine } from '../../model/op/kinds.ts';
 import type { Op } from '../../model/op/op.ts';
 import type { ResolvedParams } from '../../model/op/value.ts';
 import { keyText } from '../../plan/params/param.ts';
-import { textAt, valueTree } from '../../plan/params/value-tree.ts';
+import { literalAt, textAt, valueTree } from '../../plan/params/value-tree.ts';
 import { templated } from '../../plan/value-forms.ts';
 import {
   declaredOutputs,
@@ -17,7 +17,7 @@ import {
 } from '../definition/stack-params.ts';
 import { setupParams, stackSetup } from '../definition/stack-setup.ts';
 
-const stackName = z
+export const stackName = z
   .string()
   .regex(
     /^(?:[A-Za-z0-9_][A-Za-z0-9_.-]{0,99}\/){0,2}[A-Za-z0-9_][A-Za-z0-9_.-]{0,99}$/,
@@ -40,7 +40,21 @@ const params = z.strictObject({
   path: repositoryPath.describe(
     'Directory containing `Pulumi.yaml`, relative to the repository root. Use `.` for the root.',
   ),
-  stack: templated(stackName).describe('Name of an existing Pulumi stack. Part of the stack’s identity.'),
+  stack: templated(stackName).describe('Name of the Pulumi stack. Part of the stack’s identity.'),
+  create: z
+    .boolean()
+    .optional()
+    .describe('Create the stack if it is missing, and then delete it on destroy. Default: `false`.'),
+  config_from: templated(
+    z
+      .string()
+      .regex(
+        /^(?!.*\.(?:ya?ml|json)$)[A-Za-z0-9_][A-Za-z0-9_.-]{0,99}$/,
+        'expected a name such as `dev`, for the file `Pulumi.dev.yaml`',
+      ),
+  )
+    .optional()
+    .describe('Use the settings in `Pulumi.<config_from>.yaml` if the stack has no file of its own.'),
   config: z
     .record(configName, valueTree)
     .optional()
@@ -76,7 +90,13 @@ function of(given: ResolvedParams): StackLine {
   return {
     tool: 'pulumi',
     ...definedFields({ version: textAt(given, 'version') }),
-    root: { path: keyText(given, 'path'), stack: keyText(given, 'stack'), varFiles: [] },
+    root: {
+      path: keyText(given, 'path'),
+      stack: keyText(given, 'stack'),
+      varFiles: [],
+      ...(literalAt(given, 'create') === true && { creates: true }),
+      ...definedFields({ configFrom: textAt(given, 'config_from') }),
+    },
     ...stackSetup(given),
     ...stackVariables(given, 'config', 'omit it to use the value in the stack’s settings file.'),
   };

@@ -20,11 +20,11 @@ export const isYamlProgram = ({ files }: SourceTree, root: string): boolean =>
     new TextDecoder().decode(files.get(posix.join(root, 'Pulumi.yaml'))?.body),
   );
 
-/** Leaves out the settings of other stacks, and what a compiler wrote. */
+/** Leaves out the settings that only other stacks use, and what a compiler wrote. */
 export function inputsAmong({ tree, root, texts, named, missing }: Found): string[] {
   const isOwn = (path: string): boolean => {
     const stack = /(?:^|\/)Pulumi\.([^/]+)\.(?:ya?ml|json)$/.exec(path)?.[1];
-    return stack === undefined || stack === posix.basename(root.stack ?? '');
+    return stack === undefined || stack === posix.basename(root.stack ?? '') || stack === root.configFrom;
   };
   const isCompiled = (path: string): boolean =>
     /\.d\.ts$|\.map$|(?:^|\/)(?:bin|obj|dist|build|target)(?:\/|$)/.test(posix.relative(root.path, path)) ||

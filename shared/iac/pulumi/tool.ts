@@ -16,6 +16,7 @@ export const pulumi: StackTool = {
     packed: 'tar.gz',
   }),
   versionCall: { args: versionArgs, env: pulumiEnvironment },
+  stackParam: 'stack',
   stackVariable: 'PULUMI_STACK',
   takesPolicyBackend: false,
   plansNameState: false,
@@ -43,7 +44,7 @@ export const pulumi: StackTool = {
   reference: {
     title: 'Pulumi',
     summary:
-      'An existing Pulumi stack (`pulumi stack init`). Lockkeeper applies the saved plan after checking that a new preview still matches it. The policy supplies `PULUMI_BACKEND_URL`, `PULUMI_ACCESS_TOKEN` and `PULUMI_CONFIG_PASSPHRASE`. Stacks are not rolled back. A destroy empties the stack, unless it had state before Lockkeeper first applied it. Requires Pulumi 3.229.0 or later.',
+      'A Pulumi stack, which must exist unless the line sets `create`. Lockkeeper applies the saved plan after checking that a new preview still matches it. The policy supplies `PULUMI_BACKEND_URL`, `PULUMI_ACCESS_TOKEN` and `PULUMI_CONFIG_PASSPHRASE`. Stacks are not rolled back. A destroy empties the stack, unless it had state before Lockkeeper first applied it. Requires Pulumi 3.229.0 or later.',
     testedAgainst: 'Recorded output',
     verified: 'Recorded output of the real tool.',
   },

@@ -17,6 +17,8 @@ export interface StateFacts {
   readonly parts?: readonly string[];
   /** A release in a cluster. It cannot be moved or copied, so only its location and lineage together identify it. */
   readonly fixed?: true;
+  /** The backend has no such stack yet. An apply that may use this state creates it. */
+  readonly absent?: true;
   /** Destroys only, and never recorded: the tool has read the backend, and that has no such workspace. */
   readonly deleted?: true;
   /** Set if the job has applied the state, or found that it matches the configuration. The entry keeps it apart from the other facts. */
@@ -69,7 +71,7 @@ export const isDistinctive = (mark: string): boolean => !mark.startsWith(anonymo
 
 /** Changes when the engine has to judge a state again. An empty state's lineage is left out: a backend may invent one whenever it is opened. */
 export const stateId = (facts: StateFacts): string =>
-  shortDigest([facts.location, isEmptyState(facts) ? 'empty' : (facts.lineage ?? 'unknown')]);
+  shortDigest([facts.location, facts.absent ? 'absent' : isEmptyState(facts) ? 'empty' : (facts.lineage ?? 'unknown')]);
 
 /** The part of `recorded` that `found` still has, from 0 to 1. Undefined if the samples allow no answer. */
 export function sharedPart(recorded: readonly string[], found: readonly string[]): number | undefined {

@@ -23,6 +23,10 @@ export interface StackRoot {
   readonly varFiles: readonly string[];
   /** Digest of the backend settings that select the state. Absent if the root's backend block alone selects it. */
   readonly backend?: string;
+  /** For a tool that needs its stack to exist: an apply creates it if it is missing. */
+  readonly creates?: true;
+  /** The stack whose settings file this one uses, unless it has its own. */
+  readonly configFrom?: string;
 }
 
 /** The key that identifies a stack in its repository: its folder, then its workspace and backend unless they are the default. */
@@ -146,6 +150,8 @@ export interface ToolWork extends JobWork {
   readonly targeting?: Targeting;
   /** For a destroy: the addresses it may delete. Any other fails the job with `not-approved`. */
   readonly only?: readonly string[];
+  /** For a destroy: Lockkeeper created the stack in its backend, so the job deletes it there once it is empty. */
+  readonly deletesStack?: true;
   /** The `stateId` that the engine has accepted. With any other state, a job that would write ends with `state-unexpected`. Makes the job report `observed`. */
   readonly expects?: string;
   /** For a first apply: the only addresses that it may delete. Any other was there before, and fails the job with `deletes-existing`. */

@@ -69,6 +69,8 @@ export interface StackRecord extends StackInputs {
   readonly before?: StackInputs;
   /** An apply started with no state, so Lockkeeper created everything in the stack. */
   readonly fresh?: true;
+  /** An apply found the stack `absent`. Recorded before the job may create it, so that a destroy deletes it even after a crash. */
+  readonly created?: true;
   /** Addresses fully or partly created by failed applies before the first successful one. */
   readonly made?: readonly string[];
   readonly unsaved?: readonly UnsavedApply[];

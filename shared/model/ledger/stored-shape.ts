@@ -132,7 +132,10 @@ const stateHas = { resources: texts, providers: texts };
 const stateMayHave = { location: text, lineage: text, serial: number, content: text, parts: texts, fixed: flag };
 const stackHas = {
   tool: isText,
-  root: record({ path: text, varFiles: texts }, { stack: text, name: text, backend: text }),
+  root: record(
+    { path: text, varFiles: texts },
+    { stack: text, name: text, backend: text, creates: flag, configFrom: text },
+  ),
   commit: text,
   sealed,
 };
@@ -140,7 +143,7 @@ const stackMayHave = {
   version: text,
   seen: record(
     { ...stateHas, sequence: text, scope: text },
-    { ...stateMayHave, unsure: oneOf(true, 'deleting'), lost: text },
+    { ...stateMayHave, absent: flag, unsure: oneOf(true, 'deleting'), lost: text },
   ),
 };
 const stack = record(stackHas, {
@@ -152,6 +155,7 @@ const stack = record(stackHas, {
   begun: flag,
   before: record(stackHas, stackMayHave),
   fresh: flag,
+  created: flag,
   made: texts,
   unsaved: listOf(record({ run: text }, { commit: text, line: text, serial: number, mayBeLater: flag })),
   unverified: flag,

@@ -4,6 +4,7 @@ import { unwrapObjectKey } from '../../../iac/jobs/stored-object.ts';
 import type { AdvanceJobPorts, ToolRequest } from '../../../iac/jobs/tool-job.ts';
 import type { Permissions } from '../../../iac/kubernetes/blocking.ts';
 import { masksFor } from '../../../iac/kubernetes/kubeconfig-masks.ts';
+import { stackTool } from '../../../iac/stack-tools.ts';
 import { definedFields } from '../../../json/defined-fields.ts';
 import type { ClusterWork } from '../../../model/iac/cluster-work.ts';
 import { limitUnderRole } from '../../../model/iac/role-time-limit.ts';
@@ -63,6 +64,7 @@ export type StackCommand = Pick<
   | 'refresh'
   | 'approved'
   | 'only'
+  | 'deletesStack'
   | 'outputs'
   | 'expects'
   | 'deletable'
@@ -125,7 +127,10 @@ export function stackOwnedByOther(
 ): Problem {
   const problem = ownedByOther(op, { key, kind: 'update', label: stackLabel(stack), fields: [] }, owner, own);
   if (hasOwnAdvice(problem)) return problem;
-  return withAdvice(problem, ...(stack.cluster ? [ownNameHint] : ownershipAdvice(owner, own)));
+  return withAdvice(
+    problem,
+    ...(stack.cluster ? [ownNameHint] : ownershipAdvice(owner, own, stackTool(stack.tool).stackParam)),
+  );
 }
 
 const ownNameHint = 'Give this line its own namespace or name. For one per pull request, use `${ctx.slug}`.';

@@ -3,13 +3,13 @@ import { scopeOwner } from '../../../plan/scope.ts';
 import { scopeAddress } from '../../../table/keys.ts';
 import type { Owner } from '../../inspect/ownership/ownership-conflict.ts';
 
-const ownWorkspace = 'its own `workspace`, such as `shop-${ctx.slug}`';
-
 /**
  * The next step for a stack that another scope owns. Between a branch and the default branch of one environment, the
  * usual cause is an apply before the merge, and a new workspace would create every resource a second time.
+ * @param stackParam the line's parameter that selects its stack.
  */
-export function ownershipAdvice(owner: Owner, own: Owner): Advice {
+export function ownershipAdvice(owner: Owner, own: Owner, stackParam = 'workspace'): Advice {
+  const ownWorkspace = `its own \`${stackParam}\`, such as \`shop-\${ctx.slug}\``;
   const [theirs, ours] = [scopeAddress(owner.scope), scopeAddress(own.scope)];
   const isSameRelease = (['repository', 'plan', 'environment'] as const).every((part) => theirs[part] === ours[part]);
   const copy = `For a separate copy, give this line ${ownWorkspace}.`;

@@ -2,6 +2,7 @@
 
 import type { Problem } from '../../../errors/error.ts';
 import type { StateFacts } from '../../../model/iac/state-facts.ts';
+import type { ToolFailure, ToolOutcome } from '../../../model/iac/tool-work.ts';
 import { stackEntryOf } from '../../../model/kinds/stack.ts';
 import { knownState, type StackEntry, type StackRecord } from '../../../model/ledger/stack-entry.ts';
 import { listStack, type StateHolder, stateKeys, unlistStack } from '../../../store/lease/state-index.ts';
@@ -48,7 +49,8 @@ export async function assumeRecordedState(base: StackApplyContext): Promise<Stac
 }
 
 function acceptedEntry(job: StackApplyContext, entry: StackEntry, found: StateFacts, origin: StateOrigin): StackEntry {
-  const { unverified: _unverified, ...stack } = entry.record;
+  const { unverified: _unverified, created: _created, ...known } = entry.record;
+  const stack: StackRecord = { ...known, ...(isCreated(job, entry, found, origin) && { created: true }) };
   const observed = observedState(job, found);
   if (origin.is === 'own')
     return {
@@ -68,6 +70,27 @@ function acceptedEntry(job: StackApplyContext, entry: StackEntry, found: StateFa
   return origin.is === 'empty'
     ? { ...entry, record: { ...rest, observed, fresh: true } }
     : { ...unapplied, record: { ...rest, observed } };
+}
+
+/** Whether Lockkeeper has created the stack in its backend, or is about to. */
+function isCreated({ run }: StackApplyContext, entry: StackEntry, found: StateFacts, origin: StateOrigin): boolean {
+  if (found.absent) return true;
+  if (origin.is === 'moved') return origin.from.entry.record.created === true;
+  const { created, observed } = entry.record;
+  // No job has tried yet, so somebody made the stack since the plan.
+  const isByHand = entry.run === run.id && observed?.absent && !observed.unsure;
+  return origin.is === 'own' && created === true && !isByHand;
+}
+
+/** A job may create its stack and then fail before the first change. The entry then has to stay, so that a destroy deletes the stack. */
+export async function recordCreation(
+  job: StackApplyContext,
+  { cause, observed }: ToolFailure & Pick<ToolOutcome, 'observed'>,
+): Promise<StackApplyContext> {
+  const entry = stackEntryOf(job.ledger, job.resolved.identity);
+  if (!entry?.record.observed?.absent || !observed || observed.absent || cause === 'state-unexpected') return job;
+  const record = { ...entry.record, observed: observedState(job, observed) };
+  return { ...job, ledger: await saveEntry(job, { ...entry, updatedBy: job.run.id, record }) };
 }
 
 const maxPredecessors = 20;

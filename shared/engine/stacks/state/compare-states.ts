@@ -34,7 +34,7 @@ export function compareStates(was: KnownState, found: StateFacts): StateChange {
 }
 
 function compareEmpty(was: KnownState, found: StateFacts): StateChange {
-  if (hasMoved(was, found)) return 'missing';
+  if (hasMoved(was, found) || found.absent) return 'missing';
   // A cluster is searched for its objects, so an empty release creates nothing twice.
   if (was.unsure && found.fixed) return 'same';
   // A tool without a serial may drop its lineage together with the last resource.

@@ -73,6 +73,7 @@ export function begunEntry(
       ...definedFields({ applied: planAppliedBy(run.id, job.ledger, before) }),
       ...(before?.record.made ? { made: before.record.made } : {}),
       ...definedFields({ unsaved: before?.record.unsaved, values: before?.record.values }),
+      ...definedFields({ created: before?.record.created }),
       ...(before?.record.fresh ? { fresh: true as const } : {}),
       ...(before?.record.previous?.run === run.id ? { previous: before.record.previous } : {}),
       begun: true,

@@ -1,6 +1,7 @@
 /** Decides from a stack's state whether a removal may destroy it. */
 
 import type { Problem } from '../../../errors/error.ts';
+import { stackTool } from '../../../iac/stack-tools.ts';
 import { definedFields } from '../../../json/defined-fields.ts';
 import { isEmptyState, type StateFacts } from '../../../model/iac/state-facts.ts';
 import { isStackEntry, stackEntriesIn } from '../../../model/kinds/stack.ts';
@@ -83,8 +84,8 @@ export function lossText({ label, record: stack }: StackEntry): string {
 }
 
 /** The tool deletes a workspace that still has resources only by force, but nothing tells afterwards whether it was forced. */
-export const deletedWorkspaceText = ({ label }: StackEntry): string =>
-  `The workspace of ${label} was already deleted, so nothing was destroyed. If it was deleted without a destroy, its resources remain: delete them by hand.`;
+export const deletedWorkspaceText = ({ label, record }: StackEntry): string =>
+  `The ${stackTool(record.tool).stackParam ?? 'workspace'} of ${label} was already deleted, so nothing was destroyed. If it was deleted without a destroy, its resources remain: delete them by hand.`;
 
 /** Whether something that left this empty state in place of the recorded one may have been a destroy. */
 async function mayBeDestroyed(

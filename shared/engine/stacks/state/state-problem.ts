@@ -27,7 +27,7 @@ const findings: Readonly<Record<RefusedChange, readonly [finding: string, remedy
   ],
   missing: [
     'is empty, and is not the one that Lockkeeper last applied',
-    'correct the backend or workspace, or copy the state there',
+    'correct the backend, workspace or stack name, or copy the state there',
   ],
   outdated: [
     'is an older copy of the one that Lockkeeper last applied',
@@ -36,7 +36,7 @@ const findings: Readonly<Record<RefusedChange, readonly [finding: string, remedy
   elsewhere: ['is in another cluster than the one that Lockkeeper last applied it to', 'correct the kubeconfig'],
   different: [
     'has other resources than the one that Lockkeeper last applied',
-    'correct the backend or workspace, or restore the state',
+    'correct the backend, workspace or stack name, or restore the state',
   ],
 };
 

@@ -36,6 +36,31 @@ export const configSetArgs = (stack: string, name: string, secret: boolean): str
   name,
 ];
 
+/** Prints the value with its secrets decrypted. */
+export const configGetArgs = (stack: string, name: string): string[] => [
+  'config',
+  'get',
+  '--json',
+  ...commonArgs(stack),
+  '--',
+  name,
+];
+
+/** Prints the backend's URL. */
+export const whoamiArgs: readonly string[] = ['whoami', '--json', '--non-interactive'];
+
+/** Keeps the key in the stack's settings file, if it is of this provider. Otherwise makes one, and saves it in the file and the state. */
+export const stackInitArgs = (stack: string, secretsProvider: string): string[] => [
+  'stack',
+  'init',
+  '--no-select',
+  ...commonArgs(stack),
+  `--secrets-provider=${secretsProvider}`,
+];
+
+/** Without `--force`, Pulumi refuses a stack that has resources. */
+export const stackRemoveArgs = (stack: string): string[] => ['stack', 'rm', '--yes', ...commonArgs(stack)];
+
 export interface PulumiPreviewCall {
   readonly savePlan: string;
   /** Where Pulumi writes its events, while it prints a document of all steps. Needs {@link eventLogEnvironment}. */

@@ -75,10 +75,23 @@ async function command(call: FakeCall, backend: Backend): Promise<number> {
   if (name === 'version') return said(stdout, `v${mischief.version ?? '3.259.0'}\n`);
   if (name === 'install') return said(stdout, 'Finished installing dependencies\n');
   const stack = flagValue(args, '--stack') ?? '';
+  if (name === 'whoami')
+    return said(stdout, JSON.stringify({ url: mischief.url ?? call.environment['PULUMI_BACKEND_URL'] }));
   const state = backend.read(stack);
+  const answer = (): number => (mischief.losesAnswer === second ? 255 : 0);
+  if (name === 'stack' && second === 'init') {
+    if (state !== undefined) throw new CliError(`stack '${stack}' already exists`);
+    backend.write(stack, { resources: [], outputs: {}, pending: [] });
+    return answer();
+  }
   if (state === undefined) throw new CliError(`no stack named '${stack}' found`, 6);
   if ((mischief.passphrase ?? '') !== (call.environment['PULUMI_CONFIG_PASSPHRASE'] ?? ''))
     throw new CliError('getting stack configuration: get stack secrets manager: incorrect passphrase', 1);
+  if (name === 'stack' && second === 'rm') {
+    if (state.resources.length > 0) throw new CliError(`'${stack}' still has resources; removal rejected`);
+    backend.remove(stack);
+    return answer();
+  }
   if (name === 'stack')
     return said(
       stdout,
@@ -123,8 +136,13 @@ const exported = ({ resources, pending }: StackState, args: readonly string[]): 
 const outputs = (state: StackState, args: readonly string[]): Property =>
   (args.includes('--show-secrets') ? inClear : blinded)(state.outputs as Property);
 
-function configured({ args, folder, input }: FakeCall, project: Project, stack: string): number {
+function configured({ args, folder, input, stdout }: FakeCall, project: Project, stack: string): number {
   const name = args.at(-1) ?? '';
+  if (args[1] === 'get')
+    return said(
+      stdout,
+      JSON.stringify({ value: inClear(project.config[name.replace(`${project.name}:`, '')] ?? null) }),
+    );
   setConfig(folder, stack, project.name, name, input.replace(/\n$/, ''), args.includes('--secret'));
   return 0;
 }

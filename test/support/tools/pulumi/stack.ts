@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { Property } from './property.ts';
 
@@ -55,12 +55,17 @@ export interface PulumiFaults {
   /** A preview crashes while it prints its document. */
   readonly documentCrashes?: boolean;
   readonly passphrase?: string;
+  /** The URL that `whoami` prints instead of the folder's. */
+  readonly url?: string;
+  /** A `stack` subcommand that does its work and then fails. */
+  readonly losesAnswer?: 'init' | 'rm';
 }
 
 /** A folder with the state, live resources and fault settings. */
 export interface Backend {
   read(stack: string): StackState | undefined;
   write(stack: string, state: StackState): void;
+  remove(stack: string): void;
   world(): Record<string, Properties>;
   setWorld(world: Readonly<Record<string, Properties>>): void;
   readonly mischief: PulumiFaults;
@@ -80,6 +85,7 @@ export function openBackend(folder: string): Backend {
   return {
     read: (stack) => read(stateName(stack)),
     write: (stack, state) => write(stateName(stack), state),
+    remove: (stack) => rmSync(file(stateName(stack))),
     world: () => read('world') ?? {},
     setWorld: (world) => write('world', world),
     mischief: read<PulumiFaults>('mischief') ?? {},
