@@ -24,6 +24,7 @@ steps:
     expect:
       runs: [complete]
       comments: { feat: ["🔎 Lockkeeper, `production` after merge", 0 of 1 approvals, "!USAGE"] }
+  - minutes: 1
   - comment: /lockkeeper approve $digest
     as: robin
     expect: { comments: { feat: [Approved by robin] } }
