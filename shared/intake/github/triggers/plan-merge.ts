@@ -23,7 +23,7 @@ import { buildDefaultBranchRun, type RunTrigger } from '../../requests/trigger.t
 import { postMergeCheck, showPlannedLater } from './planned-later.ts';
 
 const howToAllow =
-  'The policy allows no planning before the merge. To see the plan here, set `plan_on_pull_request` or `read_credentials` for this environment in lockkeeper.yaml.';
+  'Planning before the merge is turned off. To see the plan here, set `plan_on_pull_request` or `read_credentials` for this environment in the default branch’s policy.';
 const howToRepeat = 'This commit’s plan is only on its check. To see it here, comment `/lockkeeper plan`.';
 
 /**
