@@ -72,7 +72,7 @@ const layers = {
   'functions/cli/init/migrations': 'source',
   'functions/cli/setup': 'session account * . trial',
   'functions/demo': 'harness output context actions chapters',
-  'functions/tool-job': 'diagnostics process cache checkout install driver toolchain stack',
+  'functions/tool-job': 'diagnostics process cache memory checkout install driver toolchain stack',
   'functions/tool-job/command': 'history schema cause connections',
   'functions/tool-job/kubernetes': 'access objects rollout * neighbours .',
   'functions/tool-job/kubernetes/helm': 'client release plan apply',

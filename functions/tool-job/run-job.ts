@@ -14,7 +14,8 @@ import { bucketStore, folderStore } from './cache/store.ts';
 import { watchCancellation } from './cancellation.ts';
 import type { JobContext } from './driver/driver.ts';
 import { executeWork, type JobRuntime } from './job.ts';
-import { commonFolderName, createPrivateFolder } from './process/private-folder.ts';
+import type { JobEvent } from './memory/gate.ts';
+import { commonFolderName, createPrivateFolder, type PrivateFolder } from './process/private-folder.ts';
 import { stackFolderName } from './stack/stack-folder.ts';
 import { predatesStackFolders } from './terraform/plan/saved-plan.ts';
 
@@ -32,6 +33,8 @@ export interface RunJobOptions extends Pick<JobRuntime, 'path' | 'inherited' | '
   readonly times?: Partial<JobTimings>;
   /** Aborts when the job's shared build is told to end. The job then takes no more work. */
   readonly shutdown?: AbortSignal;
+  /** For the memory gate that admitted the job. */
+  readonly onEvent?: ((token: string, event: JobEvent) => void) | undefined;
 }
 
 export interface JobTimings {
@@ -65,6 +68,7 @@ export async function runJob({
   buildFolder,
   times,
   shutdown,
+  onEvent,
 }: RunJobOptions): Promise<'answered' | 'nothing'> {
   const { waitMs, lookMs, graceMs } = { ...defaultTimings, ...times };
   const mailbox = await openJobMailbox(
@@ -72,8 +76,13 @@ export async function runJob({
     { purpose: place.purpose, token: place.token },
   );
   if (mailbox === undefined) return 'nothing';
+  const tell = (event: JobEvent): void => onEvent?.(place.token, event);
+  tell({ is: 'begun' });
   const work = await waitForWork(mailbox, clock, waitMs, lookMs, shutdown);
-  if (work === 'closed') return 'nothing';
+  if (work === 'closed') {
+    tell({ is: 'ended', hasSucceeded: false });
+    return 'nothing';
+  }
   assertPurpose(work, place);
   const cancellation = watchCancellation({
     timeoutMs: work.timeoutMs,
@@ -84,7 +93,7 @@ export async function runJob({
   try {
     const object = async (name: string): Promise<string | undefined> => (await objects.get(name))?.body;
     const outcome = await executeWork(work, {
-      folder: createPrivateFolder(tmp, times?.guardGraceMs, await jobFolderName(work, object)),
+      folder: tellingSpawns(createPrivateFolder(tmp, times?.guardGraceMs, await jobFolderName(work, object)), tell),
       object,
       cacheStore: cacheFolder === undefined ? bucketStore(objects, place.purpose) : folderStore(cacheFolder),
       unpackedFolder:
@@ -101,12 +110,26 @@ export async function runJob({
       graceMs,
       sleep: clock.sleep,
     });
+    // Before the outcome, after which the line may ask for its next job.
+    tell({ is: 'ended', hasSucceeded: outcome.did !== 'failed' });
     await sendOutcome(mailbox, outcome, clock);
     return 'answered';
   } finally {
     cancellation.close();
   }
 }
+
+/** The folder's guard learns of every program that the job starts. */
+const tellingSpawns = (folder: PrivateFolder, tell: (event: JobEvent) => void): PrivateFolder => ({
+  ...folder,
+  guard: {
+    unwatch: folder.guard.unwatch,
+    watch(pid, interrupted) {
+      folder.guard.watch(pid, interrupted);
+      if (pid !== undefined) tell({ is: 'spawned', pid });
+    },
+  },
+});
 
 async function waitForWork(
   mailbox: JobMailbox,

@@ -5,6 +5,8 @@ import { isBuildToken } from '../../shared/iac/jobs/tool-token.ts';
 import { systemClock } from '../../shared/platform/clock.ts';
 import type { Clock } from '../../shared/ports/clock.ts';
 import type { Objects } from '../../shared/ports/objects.ts';
+import { bucketStore } from './cache/store.ts';
+import { createMemoryGate } from './memory/gate.ts';
 import { type BuildTimings, runBuild } from './run-build.ts';
 import { type RunJobOptions, runJob } from './run-job.ts';
 
@@ -18,10 +20,12 @@ export type OpenBucket = (
  * Entry point of a tool job or a shared build. The runner passes a token; all other input arrives through the mailbox. Tool output may contain secrets and is
  * never printed.
  * @param times overrides the default timings.
+ * @param onEvent reports to a runner that admits jobs itself. Without it, a shared build has its own memory gate.
  */
 export async function startJob(
   openBucket: OpenBucket,
   times?: RunJobOptions['times'] & Partial<BuildTimings>,
+  onEvent?: RunJobOptions['onEvent'],
 ): Promise<void> {
   const environment = { ...process.env };
   const tmp = tmpdir();
@@ -38,10 +42,13 @@ export async function startJob(
       // The local emulator uses the tools installed on the machine. The CodeBuild image has none.
       fetchesTool: environment['LOCAL_EMULATOR'] !== 'yes',
       tmp,
+      onEvent,
       cacheFolder: environment[cacheFolderVariable],
       ...(times ? { times } : {}),
     };
-    await (isBuildToken(place.token) ? runBuild(options, times) : runJob(options));
+    if (!isBuildToken(place.token)) return void (await runJob(options));
+    const store = bucketStore(objects, place.purpose);
+    await runBuild(options, times, onEvent ? undefined : createMemoryGate({ clock: options.clock, store }));
   } catch (error) {
     console.error(
       `The tool job exited without reporting an outcome: ${error instanceof Error ? error.name : 'unknown error'}.`,

@@ -224,7 +224,8 @@ async function requeue(
   outcome: Requeue,
 ): Promise<void> {
   const now = ports.clock.now();
-  const deferredSince = line.deferredSince ?? now;
+  // A wait for memory ends with the jobs ahead, which have their own limits. The line's time begins after it.
+  const deferredSince = line.lockWait?.forMemory ? now : (line.deferredSince ?? now);
   const waited = now - deferredSince;
   const waitsFor = runsTool(ports, line) ? 'tool' : 'provider';
   const requested = outcome.busy ? busySeconds(run.id, line.spec.id, waited) : Math.max(1, outcome.later);

@@ -23,6 +23,25 @@ export interface ToolJobRequest extends ToolMachine {
   readonly timeoutMs: number;
 }
 
+export const jobWeights = ['tiny', 'light', 'medium', 'heavy'] as const;
+/** How much memory to expect of a job until one like it has been measured. */
+export type JobWeight = (typeof jobWeights)[number];
+
+/** What a runner needs to estimate a job's memory. It stores the job's peak under both names. */
+export interface MemoryNeed {
+  readonly weight: JobWeight;
+  /** The same for this job in every run. */
+  readonly own: string;
+  /** The same for jobs that probably need as much. */
+  readonly alike: string;
+}
+
+/** A line of a run, by its position in the plan file. It has one job at a time. */
+export interface JobLine {
+  readonly run: string;
+  readonly order: number;
+}
+
 /** What the runner knows about a job beyond its state. */
 export interface ToolJobDetails {
   readonly state: ToolJobState;
@@ -51,6 +70,11 @@ export interface ToolRunner {
   inspect(job: string): Promise<ToolJobDetails>;
   /** Asks the job to stop; poll `state` to confirm. Does nothing if the job has ended. */
   stop(job: string): Promise<void>;
+  /**
+   * For a runner whose jobs share one machine: sets memory aside for the line's next job. Safe to repeat.
+   * @returns why the job has to wait, as a clause. The runner wakes the line when it should ask again.
+   */
+  reserveMemory?(line: JobLine, need: MemoryNeed): Promise<string | undefined>;
   /** For a runner whose jobs use installed tools: a text that changes with the tool's version. */
   installedVersion?(tool: string): Promise<string>;
 }

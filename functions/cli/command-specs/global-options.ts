@@ -1,10 +1,17 @@
-import type { Option } from 'commander';
+import { InvalidArgumentError, type Option } from 'commander';
+import { memorySizeRule, parseMemory } from '../../../shared/input/memory-size.ts';
 import { parsePullRequest } from '../checkout/git/ref-forms.ts';
 import { flag, parsePositiveInteger } from './spec.ts';
 
 /** Some CI hosts say `false` outside a pull request. An empty `--pr "$PR"` stays an error: taken as no pull request, it would point a `destroy` at the branch. */
 const pullRequest = (text: string): number | false =>
   text !== 'false' && (parsePullRequest(text) ?? parsePositiveInteger(text));
+
+function memorySize(text: string): number {
+  const bytes = parseMemory(text);
+  if (bytes === undefined) throw new InvalidArgumentError(memorySizeRule);
+  return bytes;
+}
 
 /** Every command accepts these, before or after its name. */
 export const globalOptions: readonly Option[] = [
@@ -20,4 +27,5 @@ export const globalOptions: readonly Option[] = [
   flag('--stack <name>', 'alias of --installation').hideHelp(),
   flag('--local', 'run locally even if lockkeeper.yaml sets `installation` or `state`'),
   flag('--concurrency <number>', 'number of lines to process in parallel').argParser(parsePositiveInteger),
+  flag('--memory <size>', 'memory for the run and its tools, such as 4GiB').argParser(memorySize),
 ];

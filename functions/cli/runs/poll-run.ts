@@ -10,7 +10,7 @@ import { runIdOfItem } from '../../../shared/model/run/run-codec.ts';
 import { checkWaitProgress } from '../../../shared/render/text/approval/check-wait.ts';
 import { plain } from '../../../shared/render/text/escape.ts';
 import { count } from '../../../shared/render/text/labels.ts';
-import { lockWaits, runAhead } from '../../../shared/render/text/run/lock-waits.ts';
+import { lockWaits, memoryWait, runAhead } from '../../../shared/render/text/run/lock-waits.ts';
 import { readApprovalRequest } from '../../../shared/store/approvals/approval-request.ts';
 import { readDecisions } from '../../../shared/store/approvals/decision.ts';
 import { listPendingApprovals } from '../../../shared/store/approvals/find-request.ts';
@@ -131,9 +131,7 @@ export async function pollRun(
       lineCount = lines.length;
       counted = Date.now();
       countedPhase = `${run.round} ${run.phase}`;
-      const waits = plain(lockWaits(lines).join(' '));
-      if (waits === '') progress.show(phaseLabel(run), progressDetail(run, lines));
-      else progress.show(waits);
+      showProgress(progress, run, lines);
     }
     await setTimeout(session.runner ? sharedPollMs(Date.now() - began) : everyMs);
   }
@@ -222,12 +220,22 @@ async function linesOfPhase({ store }: Session, run: Run): Promise<RunLine[]> {
   );
 }
 
+/** A log gets a row for each new step, so a wait is part of the step. */
+function showProgress(progress: PollOptions['progress'], run: Run, lines: readonly RunLine[]): void {
+  const [locks, memory] = [lockWaits(lines), memoryWait(lines)];
+  if (locks.length > 0) progress.show(plain([...locks, memory ?? []].flat().join(' ')));
+  else if (memory) progress.show(`${phaseLabel(run)}: ${doneCount(lines)}. ${plain(memory)}`);
+  else progress.show(phaseLabel(run), progressDetail(run, lines));
+}
+
+const doneCount = (lines: readonly RunLine[]): string =>
+  `${lines.filter((line) => line.result !== undefined).length} of ${count(lines.length, 'line')}`;
+
 function progressDetail(run: Run, lines: readonly RunLine[]): string {
-  const done = lines.filter((line) => line.result !== undefined).length;
   const rehearsing = lines.some((line) => runningLine(line)?.rehearses) ? ', rehearsing on a copy' : '';
   return lines.length === 0
     ? `run ${run.id.slice(0, 8)}`
-    : `${done} of ${count(lines.length, 'line')}${rehearsing}, run ${run.id.slice(0, 8)}`;
+    : `${doneCount(lines)}${rehearsing}, run ${run.id.slice(0, 8)}`;
 }
 
 /** Lists the runs that are neither paused nor finished, oldest first. */

@@ -197,13 +197,14 @@ function liveLines(run: Run, lines: readonly RunLine[], hasWorkers: boolean): Li
     const code = (result?.problem ?? applied?.problem)?.code;
     const status = applied?.problem ? applied.status : result?.status;
     const running = hasWorkers && line.phase === run.phase ? runningLine(line) : undefined;
+    const activity = running?.rehearses ? 'rehearsing on a copy' : 'running';
     return {
       line: spec.id,
       type: `${spec.adapter}.${spec.op}`,
       needs: dependenciesOf(line, run.kind),
       badge: status
         ? lineBadge(statusStyles[status])
-        : unfinished(spec.id, running?.rehearses ? 'rehearsing on a copy' : 'running'),
+        : unfinished(spec.id, line.lockWait?.forMemory ? 'waiting for memory' : activity),
       changes: [],
       details: [],
       outputs: [],

@@ -5,6 +5,7 @@ import { maxSourceBytes } from '../../iac/checkout/source-size.ts';
 import { packedFiles, TarError, type TarFile } from '../../iac/checkout/tar-file.ts';
 import { resolvePath, type SourceTree, sourceTree } from '../../iac/checkout/tree.ts';
 import { decryptObject } from '../../iac/jobs/encrypted-object.ts';
+import { memoryNeedOf } from '../../iac/jobs/memory-need.ts';
 import { sourcesPrefix, storeEncryptedObject, unwrapObjectKey } from '../../iac/jobs/stored-object.ts';
 import { advanceToolJob, type ToolJobProgress, type ToolRecordStore } from '../../iac/jobs/tool-job.ts';
 import { sha256 } from '../../json/sha256.ts';
@@ -33,6 +34,8 @@ const timeLimitMs = 5 * 60_000;
 const maxJobs = 3;
 /** No line has this position, so the end of the job wakes none. */
 const order = 99_999;
+/** Free memory wakes no line either. */
+const longestPollSeconds = 10;
 
 /**
  * Advances the evaluation's job and stores its findings. The job has a build of its own, no role and no variables.
@@ -71,9 +74,10 @@ export async function finishJob(
     mask: [],
     timeoutMs: timeLimitMs,
   });
-  const request = { purpose: 'plan', timeLimitMs, work, result: conftestResult } as const;
+  const need = memoryNeedOf(ports.keys.sealing, run, { weight: 'light', own: '', alike: 'conftest' });
+  const request = { purpose: 'plan', timeLimitMs, need, work, result: conftestResult } as const;
   const ended = await advanceToolJob(requireToolPorts(ports), store, request);
-  if ('later' in ended) throw new StillWorking('Conftest is running', ended.later);
+  if ('later' in ended) throw new StillWorking('Conftest is running', Math.min(ended.later, longestPollSeconds));
   if ('lost' in ended && !ended.refusal && open.lost + 1 < maxJobs) {
     const { source, stacks, lost } = open;
     await saveEvaluation(ports, key, { ...latest, open: { source, stacks, lost: lost + 1 } });

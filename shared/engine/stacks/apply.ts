@@ -29,6 +29,7 @@ import {
   stackOwnedByOther,
   stackRequest,
 } from './job/job.ts';
+import { waitBeforeApply } from './job/memory-wait.ts';
 import { wantedOutputs } from './job/outputs.ts';
 import { judgedRecord, runUnderLease, stateToJudge, withholdInput } from './job/run.ts';
 import { keepsDriftOf } from './other-lines-drift.ts';
@@ -80,6 +81,9 @@ async function startApply(job: StackApplyContext): Promise<JobOutcome> {
   }
   if (approved && !isDone && savedPlanOf(approved) && !(await isSavedPlanAvailable(job)))
     return markStale(job, 'state', `The saved plan for line ${line.spec.id} is no longer available.`);
+
+  const wait = await waitBeforeApply(job, line);
+  if (wait) return wait;
 
   const known = await readStackOwnership(job, identity);
   const owned = known.inherited ? { ...job, ledger: await inheritEntry(job, identity, known.inherited) } : job;

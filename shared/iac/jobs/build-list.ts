@@ -7,12 +7,15 @@
 import { z } from 'zod';
 import { tryParseJson } from '../../json/json-value.ts';
 import type { Objects } from '../../ports/objects.ts';
+import type { MemoryNeed } from '../../ports/tool-runner.ts';
 import { closedMessage, type Mailbox, mailboxKey } from './mailbox.ts';
+import { memoryNeed } from './memory-need.ts';
 import { parseToolToken } from './tool-token.ts';
 
 export type ListObjects = Pick<Objects, 'get' | 'put'>;
 
 const listed = z.object({ token: z.string().refine((token) => parseToolToken(token) !== undefined) });
+const needing = z.object({ need: memoryNeed });
 const named = z.object({ job: z.string() });
 
 /** A stack's own code can write to the list too, so an invalid entry counts as the end of the list. */
@@ -32,10 +35,30 @@ export async function readEntry(objects: ListObjects, list: Mailbox, place: numb
 }
 
 /** Writes a job's token or `closed` if the place is free. Returns what the place holds afterwards. */
-export async function fillEntry(objects: ListObjects, list: Mailbox, place: number, entry: string): Promise<string> {
-  const body = entry === 'closed' ? closedMessage : JSON.stringify({ format: 1, token: entry });
+export async function fillEntry(
+  objects: ListObjects,
+  list: Mailbox,
+  place: number,
+  entry: string,
+  need?: MemoryNeed,
+): Promise<string> {
+  const body = entry === 'closed' ? closedMessage : JSON.stringify({ format: 1, token: entry, need });
   return entryOf(await writeOnce(objects, mailboxKey(list, `job-${place}`), body));
 }
+
+/** What the job in this place needs. Undefined if an earlier version has listed it. */
+export async function readNeed(objects: ListObjects, list: Mailbox, place: number): Promise<MemoryNeed | undefined> {
+  const found = await objects.get(mailboxKey(list, `job-${place}`));
+  return found && needing.safeParse(tryParseJson(found.body)).data?.need;
+}
+
+/** Records that a shared build had no memory for a job when it took it from the list. The job's `hello` ends that wait. */
+export async function writeWaiting(objects: ListObjects, mailbox: Mailbox): Promise<void> {
+  await objects.put(mailboxKey(mailbox, 'waiting'), JSON.stringify({ format: 1 }), { ifAbsent: true });
+}
+
+export const hasWaited = async (objects: ListObjects, mailbox: Mailbox): Promise<boolean> =>
+  (await objects.get(mailboxKey(mailbox, 'waiting'))) !== undefined;
 
 /** The runner's id of the build that serves the list, once there is one. */
 export async function readListBuild(objects: ListObjects, list: Mailbox): Promise<string | undefined> {

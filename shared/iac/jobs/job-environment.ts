@@ -8,6 +8,8 @@ export const purposeVariable = 'LOCKKEEPER_TOOL_PURPOSE';
 export const bucketVariable = 'BUCKET_NAME';
 /** Set for local jobs only. */
 export const cacheFolderVariable = 'LOCKKEEPER_TOOL_CACHE';
+/** The memory budget of a local run, as a user writes it. Its jobs get it too. */
+export const memoryVariable = 'LOCKKEEPER_MEMORY';
 /** Set for a local job whose mailbox is in PostgreSQL. The bucket is then the database's URL. */
 export const sideVariable = 'LOCKKEEPER_TOOL_SIDE';
 /** Set for a local process that was started ahead of its job. The other variables then arrive on standard input, as JSON. */

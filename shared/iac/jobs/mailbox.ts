@@ -10,9 +10,9 @@ import { sha256 } from '../../json/sha256.ts';
 import type { ToolPurpose } from '../../ports/tool-runner.ts';
 import type { EncryptionKey } from '../../secrets/keys.ts';
 
-/** `exit` and `job-<place>` exist only for shared builds: see build-list.ts. */
+/** `waiting`, `exit` and `job-<place>` exist only for shared builds: see build-list.ts. */
 export type MailboxSlot =
-  'hello' | 'input' | 'cancel' | 'result' | 'progress' | 'state' | 'answer' | 'exit' | `job-${number}`;
+  'hello' | 'input' | 'cancel' | 'result' | 'progress' | 'state' | 'answer' | 'waiting' | 'exit' | `job-${number}`;
 
 /** Identifies a job's mailbox. A job's IAM role can only access mailboxes with the same purpose. */
 export interface Mailbox {

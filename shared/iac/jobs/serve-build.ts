@@ -1,5 +1,5 @@
 /** How a build serves its list of jobs (P9): which job begins when, and when the build ends. */
-import { fillEntry, type ListObjects, nameListBuild, readEntry, writeExit } from './build-list.ts';
+import { fillEntry, type ListObjects, nameListBuild, readEntry, writeExit, writeWaiting } from './build-list.ts';
 import type { Mailbox } from './mailbox.ts';
 
 /**
@@ -16,10 +16,14 @@ export interface BuildPace {
 /** The wait outlasts a worker's longest poll delay. */
 export const codeBuildPace: BuildPace = { lingerMs: 15_000 };
 
-/** `ended`: its process is over, or it was turned away. It leaves the build once its `exit` is written. */
+/**
+ * `waiting`: its worker has been told that memory is short. `ended`: its process is over, or it was turned away. It leaves the build
+ * once its `exit` is written.
+ */
 interface ListedJob {
   readonly token: string;
-  at: 'running' | 'ended';
+  readonly place: number;
+  at: 'listed' | 'waiting' | 'running' | 'ended';
 }
 
 export interface SharedBuild {
@@ -40,6 +44,8 @@ export interface BuildHost {
   readonly pace: BuildPace;
   /** The build was asked to shut down, and begins no more jobs. */
   readonly isEnding: boolean;
+  /** Sets memory aside for the job in this place of the list, if enough is free. */
+  admit(token: string, place: number): Promise<boolean>;
   begin(token: string): void;
   /** Whether a job that has begun, and all its processes, have ended. */
   hasEnded(token: string): boolean;
@@ -56,7 +62,7 @@ export const openBuild = (list: Mailbox, id: string, now: number): SharedBuild =
 });
 
 /**
- * Begins the list's new jobs, and reports those that have ended. Repeat it, also after an error.
+ * Begins the list's jobs for which memory is free, and reports those that have ended. Repeat it, also after an error.
  * @returns false once the build has nothing left to do, and can get nothing more.
  * @throws LockkeeperError STORE_UNREACHABLE
  */
@@ -66,6 +72,9 @@ export async function advanceBuild(host: BuildHost, build: SharedBuild, now: num
   if (build.jobs.length > 0) build.busyAt = now;
   const isLate = host.isEnding || now - build.began >= admissionMs;
   await takeJobs(host, build, now, isLate);
+  // A job that is turned away gets a build of its own, and with it a whole machine.
+  for (const job of build.jobs.filter(({ at }) => at === 'listed' || at === 'waiting'))
+    job.at = isLate ? 'ended' : await beginIfAdmitted(host, build, job);
   for (const job of build.jobs) if (job.at === 'running' && host.hasEnded(job.token)) job.at = 'ended';
   for (const job of build.jobs.filter(({ at }) => at === 'ended')) {
     await writeExit(host.objects, { purpose: build.list.purpose, token: job.token }, build.id);
@@ -74,7 +83,16 @@ export async function advanceBuild(host: BuildHost, build: SharedBuild, now: num
   return build.next !== 'closed' || build.jobs.length > 0;
 }
 
-/** @param isLate turns new jobs away. Each then gets a build of its own. */
+async function beginIfAdmitted(host: BuildHost, { list }: SharedBuild, job: ListedJob): Promise<ListedJob['at']> {
+  if (await host.admit(job.token, job.place)) {
+    host.begin(job.token);
+    return 'running';
+  }
+  if (job.at === 'listed') await writeWaiting(host.objects, { purpose: list.purpose, token: job.token });
+  return 'waiting';
+}
+
+/** @param isLate closes the list. */
 async function takeJobs(host: BuildHost, build: SharedBuild, now: number, isLate: boolean): Promise<void> {
   const { objects, pace } = host;
   while (build.next !== 'closed') {
@@ -82,9 +100,7 @@ async function takeJobs(host: BuildHost, build: SharedBuild, now: number, isLate
     // mutation-point: shared-build.close-list
     const token = await (closes ? fillEntry : readEntry)(objects, build.list, build.next, 'closed');
     if (token === undefined) return;
+    if (token !== 'closed') build.jobs.push({ token, place: build.next, at: 'listed' });
     build.next = token === 'closed' ? token : build.next + 1;
-    if (token === 'closed') return;
-    build.jobs.push({ token, at: isLate ? 'ended' : 'running' });
-    if (!isLate) host.begin(token);
   }
 }

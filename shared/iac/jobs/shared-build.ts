@@ -2,7 +2,7 @@
 import { repeatUntil } from '../../async/retry.ts';
 import type { ToolRecord } from '../../model/iac/tool-record.ts';
 import type { Clock } from '../../ports/clock.ts';
-import type { ToolJobRequest, ToolRunner } from '../../ports/tool-runner.ts';
+import type { MemoryNeed, ToolJobRequest, ToolRunner } from '../../ports/tool-runner.ts';
 import { fillEntry, hasExited, nameListBuild, readEntry, readListBuild } from './build-list.ts';
 import { type Mailbox, mailboxKey } from './mailbox.ts';
 import { admissionMs } from './serve-build.ts';
@@ -29,12 +29,13 @@ export async function joinBuild(
   { run, round, phase, order }: Pick<ToolRecord, 'run' | 'round' | 'phase'> & { readonly order: number },
   group: string,
   job: ToolJobRequest,
+  need: MemoryNeed | undefined,
 ): Promise<string> {
   // mutation-point: shared-build.group
   const shared = [round, phase, job.purpose, group, job.timeoutMs, Math.floor(order / linesPerGroup)];
   for (let number = 0; ; number += 1) {
     const list = { purpose: job.purpose, token: createBuildToken(keys.sealing, run, [...shared, number]) };
-    const place = await addToList({ objects, keys, tools }, list, job.token);
+    const place = await addToList({ objects, keys, tools }, list, job.token, need);
     if (place === undefined) continue;
     // The first job starts the build. The others start it too, with the same idempotency token, if that worker seems to
     // have failed.
@@ -49,9 +50,14 @@ export async function joinBuild(
 }
 
 /** Returns the job's place, or undefined if the list is closed or full. */
-async function addToList({ objects, tools }: BuildPorts, list: Mailbox, token: string): Promise<number | undefined> {
+async function addToList(
+  { objects, tools }: BuildPorts,
+  list: Mailbox,
+  token: string,
+  need: MemoryNeed | undefined,
+): Promise<number | undefined> {
   for (let place = 0; place < (tools.jobsPerBuild ?? 1); place += 1) {
-    const entry = (await readEntry(objects, list, place)) ?? (await fillEntry(objects, list, place, token));
+    const entry = (await readEntry(objects, list, place)) ?? (await fillEntry(objects, list, place, token, need));
     if (entry === 'closed') break;
     if (entry !== token) continue;
     // A build with a closed list ends with its last job, instead of being billed while it waits for another.

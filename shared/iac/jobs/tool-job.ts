@@ -2,9 +2,11 @@ import type { z } from 'zod';
 import { isJobOpen, type ToolRecord } from '../../model/iac/tool-record.ts';
 import type { JobResult, JobWork, StackResult } from '../../model/iac/tool-work.ts';
 import type { Clock } from '../../ports/clock.ts';
-import type { ToolMachine, ToolPurpose } from '../../ports/tool-runner.ts';
+import type { JobLine, MemoryNeed, ToolMachine, ToolPurpose } from '../../ports/tool-runner.ts';
+import { hasWaited } from './build-list.ts';
 import { stackResult } from './outcome-codec.ts';
 import { jobMargin, type StartRefusal, startRefusal, toolTimeLimit } from './runner-limits.ts';
+import { admissionMs } from './serve-build.ts';
 import { joinBuild } from './shared-build.ts';
 import {
   isTerminalJobState,
@@ -23,6 +25,8 @@ export interface ToolRequest<R = JobResult> {
   /** The policy's time limit for this environment. */
   readonly timeLimitMs: number;
   readonly machine?: ToolMachine;
+  /** Without it, the job does not wait for the runner's memory. */
+  readonly need?: MemoryNeed;
   /** Selects the job's network. Absent for a job that needs no environment's. */
   readonly environment?: string;
   /** Within a run, round, phase and purpose, jobs of one group may share a build and read each other's inputs. */
@@ -63,10 +67,10 @@ export interface AdvanceJobPorts extends ToolJobPorts {
 
 /**
  * Either the seconds until the next poll (`later`) or the job's result. `record` is absent if no job was started.
- * `heldBy`: the request's obstacle keeps the job from starting.
+ * `heldBy`: the request's obstacle keeps the job from starting. `lacksMemory`: why it waits for memory, as a clause.
  */
 export type ToolJobProgress<R = StackResult> = (
-  | { readonly later: number; readonly heldBy?: StartRefusal }
+  | { readonly later: number; readonly heldBy?: StartRefusal; readonly lacksMemory?: string }
   | (ToolJobResult<R> & { readonly record?: ToolRecord })
 ) & {
   /** Set when the runner first refuses the job, and when the job is given up for that reason. */
@@ -113,7 +117,10 @@ async function begin(
   store: ToolRecordStore,
   request: ToolRequest,
 ): Promise<ToolJobProgress<never>> {
-  const { purpose, timeLimitMs } = request;
+  const { purpose, timeLimitMs, need } = request;
+  // A job that waits here has no record, so no deadline runs and a cancelled run has nothing to stop.
+  const wait = await waitForMemory(ports, { run: store.of.run, order: store.order }, need);
+  if (wait) return wait;
   const started = ports.clock.now();
   const token = createToolToken(store.of.run, store.order, () => ports.keys.sealing.nonce());
   const record = { ...store.of, token, purpose, started, deadline: deadlineFrom(started, timeLimitMs) };
@@ -121,15 +128,28 @@ async function begin(
   return start(ports, await store.save(record), record, request);
 }
 
+/** Undefined if the line's next job may start. The runner wakes a line that waits, so its polls can be slow. */
+export async function waitForMemory(
+  ports: AdvanceJobPorts,
+  line: JobLine,
+  need: MemoryNeed | undefined,
+): Promise<{ readonly later: number; readonly lacksMemory: string } | undefined> {
+  const lacksMemory = need && (await ports.tools.reserveMemory?.(line, need));
+  return lacksMemory === undefined ? undefined : { later: capacityWait(ports), lacksMemory };
+}
+
 /** Starts the job, idempotently by token, and records its id. */
 async function start(
   ports: AdvanceJobPorts,
   store: ToolRecordStore,
   { shared: wasShared, ...record }: ToolRecord,
-  { timeLimitMs, machine, environment, group, obstacle }: ToolRequest,
+  { timeLimitMs, machine, environment, group, obstacle, need }: ToolRequest,
 ): Promise<ToolJobProgress<never>> {
   const heldBy = await obstacle?.();
   if (heldBy) return { later: pollDelay(ports, record), refusal: heldBy, heldBy };
+  // The memory that was set aside for an earlier attempt to start may have been given back.
+  const wait = await waitForMemory(ports, { run: record.run, order: store.order }, need);
+  if (wait) return wait;
   const asked = {
     ...machine,
     ...(environment && { environment }),
@@ -140,16 +160,16 @@ async function start(
   // A job that a shared build did not take gets a build of its own.
   const shared = group !== undefined && ports.tools.jobsPerBuild !== undefined && !wasShared;
   const starting = shared
-    ? joinBuild(ports, { ...record, order: store.order }, group, asked)
+    ? joinBuild(ports, { ...record, order: store.order }, group, asked, need)
     : ports.tools.start(asked);
   const job = await starting.catch(startRefusal);
   if (typeof job !== 'string') return { later: job.permanent ? 1 : capacityWait(ports), refusal: job };
-  // Time spent waiting for capacity is not taken from the tool.
+  // Time spent waiting for capacity, or for memory in a shared build, is not taken from the tool.
   await store.save({
     ...record,
     job,
     ...(shared && { shared }),
-    deadline: deadlineFrom(ports.clock.now(), timeLimitMs),
+    deadline: deadlineFrom(ports.clock.now(), timeLimitMs) + (shared ? admissionMs : 0),
   });
   return { later: pollDelay(ports, record) };
 }
@@ -229,12 +249,19 @@ async function awaitHello<R extends JobResult>(
   request: ToolRequest<R>,
 ): Promise<ToolJobProgress<R>> {
   if (record.job === undefined) return restart(ports, store, record, request);
-  if (!isTerminalJobState(await jobState(ports, record, record.job))) return { later: pollDelay(ports, record) };
+  if (!isTerminalJobState(await jobState(ports, record, record.job)))
+    return { later: pollDelay(ports, record), ...((await waitsInBuild(ports, record)) && { lacksMemory: fullBuild }) };
   // mutation-point: shared-build.own-build
   if (record.shared && (await readHello(ports, record)) === undefined) return restart(ports, store, record, request);
   await closeSlot(ports, record, 'hello');
   return poll(ports, store, record, request);
 }
+
+const fullBuild = 'too little memory is free in the shared build';
+
+/** A runner that reserves memory itself gives a build only the jobs that may start. */
+const waitsInBuild = async ({ objects, tools }: AdvanceJobPorts, record: ToolRecord): Promise<boolean> =>
+  record.shared === true && !tools.reserveMemory && hasWaited(objects, record);
 
 /** Seconds until the next poll. Grows with the job's age, up to 10 s or a third of the lease TTL. */
 function pollDelay({ clock, timing }: AdvanceJobPorts, { started }: ToolRecord): number {

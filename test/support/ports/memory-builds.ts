@@ -14,7 +14,7 @@ export interface MemoryBuild extends SharedBuild {
 export interface BuildMachine {
   readonly objects: Objects;
   readonly clock: Pick<Clock, 'now'>;
-  settings(): { readonly timeless: boolean; readonly startMs: number };
+  settings(): { readonly timeless: boolean; readonly startMs: number; readonly fitInBuild: number };
   begin(build: MemoryBuild, token: string): void;
   hasEnded(build: MemoryBuild, token: string): boolean;
   /** Ends the jobs that are still running when their build ends. */
@@ -34,7 +34,7 @@ export function endBuild(machine: BuildMachine, build: MemoryBuild | undefined, 
 }
 
 export async function stepBuild(machine: BuildMachine, build: MemoryBuild): Promise<void> {
-  const { timeless, startMs } = machine.settings();
+  const { timeless, startMs, fitInBuild } = machine.settings();
   const now = machine.clock.now();
   if (build.stopsIn !== undefined && build.stopsIn-- <= 0) endBuild(machine, build, 'stopped');
   if (!timeless && now - build.began > build.timeoutMs) endBuild(machine, build, 'timed-out');
@@ -43,6 +43,7 @@ export async function stepBuild(machine: BuildMachine, build: MemoryBuild): Prom
     objects: machine.objects,
     pace: codeBuildPace,
     isEnding: false,
+    admit: async () => build.jobs.filter(({ at }) => at === 'running').length < fitInBuild,
     begin: (token: string) => machine.begin(build, token),
     hasEnded: (token: string) => machine.hasEnded(build, token),
   };

@@ -51,6 +51,8 @@ export interface MemoryToolRunner {
   step(): Promise<void>;
   /** How long a build takes to start its program, ms. */
   startMs: number;
+  /** How many jobs a shared build has memory for. */
+  fitInBuild: number;
   /** Polling does not advance processes. */
   holds: boolean;
   /** A second start of a token makes a second process, as CodeBuild does after five minutes. */
@@ -248,6 +250,7 @@ export function memoryToolRunner(objects: Objects, clock: Pick<Clock, 'now'>): M
     tool: nothingToDo,
     began,
     startMs: 0,
+    fitInBuild: Number.POSITIVE_INFINITY,
     holds: false,
     forgets: false,
     lingers: false,

@@ -3,6 +3,8 @@
  * they get a larger heap where memory allows. The policy's own `GOGC` or `GOMEMLIMIT` turns this off.
  */
 
+import { memoryVariable } from '../../../../shared/iac/jobs/job-environment.ts';
+import { parseMemory } from '../../../../shared/input/memory-size.ts';
 import type { ToolWarning } from '../../../../shared/model/iac/tool-work.ts';
 
 type Variables = Readonly<Record<string, string>>;
@@ -29,7 +31,10 @@ export async function withRuntimeSettings<T>(
   // Without providers and their schemas, the heap stays small.
   if (!['plan', 'show', 'apply'].includes(command)) return run(isOwn ? {} : { GOGC: '400' });
   running += 1;
-  const hasRoom = process.availableMemory() >= (running + 1) * roomGiB * 1024 ** 3;
+  const room = roomGiB * 1024 ** 3;
+  // The memory gate counts the larger heaps against a budget, which only has to hold one of them with as much to spare.
+  const budget = parseMemory(process.env[memoryVariable] ?? '') ?? Number.POSITIVE_INFINITY;
+  const hasRoom = process.availableMemory() >= (running + 1) * room && budget >= 2 * room;
   try {
     return await run(hasRoom && !isOwn ? { GOGC: '400', GOMEMLIMIT: `${roomGiB}GiB` } : {});
   } finally {

@@ -1,8 +1,9 @@
-/** Records who holds a tool's lock while a line waits for it. The terminal reads the record, and a control step copies it to the check. */
+/** Records what a line's job waits for: a tool's lock, another job or memory. The terminal reads the record, and a control step copies it to the check. */
 
 import type { ToolRecord } from '../../../model/iac/tool-record.ts';
 import type { ToolFailure } from '../../../model/iac/tool-work.ts';
 import type { RunLine } from '../../../model/run/lines/run-line.ts';
+import { modeOf } from '../../../model/run/mode.ts';
 import { all, equal, lacks } from '../../../ports/table.ts';
 import { queueStep } from '../../../store/runs/phase.ts';
 import { logEvent } from '../../../store/runs/run-log.ts';
@@ -39,6 +40,10 @@ export async function noteHeldBack(job: StackContext, line: Waiting, holder: str
   if (line.lockWait?.holder !== holder) await save(job, line, { holder });
 }
 
+export async function noteMemoryWait(job: StackContext, line: Waiting, holder: string): Promise<void> {
+  if (line.lockWait?.holder !== holder) await save(job, line, { holder, forMemory: true });
+}
+
 /** A job does not report that it got the lock. Assume so once it has run much longer than the refused attempt did. */
 export async function endLockWaitIfRunning(job: StackContext, line: Waiting, attempt: ToolRecord): Promise<void> {
   const refusedAfter = line.lockWait?.attemptMs;
@@ -61,7 +66,7 @@ async function save(
     { set: { lockWait } },
     all(equal('round', round), equal('phase', phase), lacks('result')),
   );
-  await queueStep(ports, run);
+  if (modeOf(ports).publishes) await queueStep(ports, run);
 }
 
 /** Leaves out the lock's id, which is good only for forcing the lock. */

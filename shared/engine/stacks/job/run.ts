@@ -21,7 +21,8 @@ import { lineKey } from '../../../table/keys.ts';
 import { write } from '../../../table/write.ts';
 import { secondsUntil } from '../../../time/timestamps.ts';
 import { requireToolPorts, type StackContext, type StackRequest } from './job.ts';
-import { endLockWait, endLockWaitIfRunning, noteHeldBack, noteLockWait } from './lock-wait.ts';
+import { endLockWait, endLockWaitIfRunning, noteHeldBack, noteLockWait, noteMemoryWait } from './lock-wait.ts';
+import { memoryNeedOfLine } from './memory-wait.ts';
 import { announceProgress, dropProgress, keepProgress, relayProgress } from './relay-progress.ts';
 
 /** Either the seconds until the next poll (`later`), or the outcome of the last job. */
@@ -136,9 +137,14 @@ async function advanceWithRetries(
   const { refusal, ...ran } = await advanceToolJob(tools, place, {
     ...request,
     environment: job.run.environment,
+    need: memoryNeedOfLine(job, line, request.purpose),
     result: stackResult,
     whileWorking: (record) => relayProgress(job, line, record),
   });
+  if ('later' in ran && ran.lacksMemory !== undefined) {
+    await noteMemoryWait(job, line, ran.lacksMemory);
+    return { later: ran.later };
+  }
   if ('later' in ran && ran.heldBy) {
     if (!ran.heldBy.permanent) await noteHeldBack(job, line, ran.heldBy.message);
     return { later: ran.later };
@@ -148,7 +154,8 @@ async function advanceWithRetries(
       detail: job.ports.redactor.mask(`${line.spec.id}: ${refusal.message}`),
     });
   if ('later' in ran) {
-    if (place.found) await endLockWaitIfRunning(job, line, place.found);
+    if (line.lockWait?.forMemory) await endLockWait(job, line);
+    else if (place.found) await endLockWaitIfRunning(job, line, place.found);
     await announceProgress(job, line, ran.later);
     return ran;
   }

@@ -50,7 +50,13 @@ export interface RunLine {
   /** The line's latest rehearsal in this run (P20). */
   readonly rehearsal?: RehearsalRecord;
   /** Who holds its tool's lock, which job found that, and how long that job took. Empty once the wait is over. */
-  readonly lockWait?: { readonly holder?: string; readonly token?: string; readonly attemptMs?: number };
+  readonly lockWait?: {
+    readonly holder?: string;
+    readonly token?: string;
+    readonly attemptMs?: number;
+    /** The job has not started because memory is short, which `holder` says. */
+    readonly forMemory?: true;
+  };
   /** Scans only: the stack's activity before the scan began. */
   readonly quiet?: LineActivity;
 }
@@ -108,7 +114,7 @@ export interface RunningLine {
 /** Undefined for any other line. The caller must check that the run is still at work. */
 export function runningLine(line: RunLine): RunningLine | undefined {
   const { spec, result, deferredSince, progress, round, phase } = line;
-  if (result || !usesToolJob(spec) || deferredSince === undefined) return undefined;
+  if (result || !usesToolJob(spec) || deferredSince === undefined || line.lockWait?.forMemory) return undefined;
   const isCurrent = progress?.round === round && progress.phase === phase;
   return {
     line: spec.id,

@@ -1,4 +1,4 @@
-import type { ToolMachine } from '../../../ports/tool-runner.ts';
+import type { JobWeight, ToolMachine } from '../../../ports/tool-runner.ts';
 import type { CloudAccess } from '../../config/cloud-access.ts';
 import type { ClusterLimits } from '../../config/cluster-limits.ts';
 import type { EncryptedArtifact } from '../../iac/encrypted-artifact.ts';
@@ -21,11 +21,18 @@ export interface StackLinks {
 /** For `when_changed`: the digest of a stack's files and whether they ask git for the commit, or why they cannot be compared. */
 export type WatchedFiles = { readonly digest: string; readonly readsCommit?: true } | { readonly reason: string };
 
+/** What a stack's jobs load. Stacks with the same digest need about as much memory. There is none if the files do not tell. */
+export interface StackPrograms {
+  readonly weight: JobWeight;
+  readonly digest?: string;
+}
+
 /** Tool settings for a stack line, from policy at prepare time. */
 export interface StackSettings extends ToolMachine {
   /** The approved plan file. */
   readonly saved?: SavedPlanArtifact;
   readonly watched?: WatchedFiles;
+  readonly programs?: StackPrograms;
   /** Only on the line that a partial run names. */
   readonly targeting?: Targeting;
   /** The state that the line's plan job found, carried over to the apply. */

@@ -21,6 +21,7 @@ import { withCommitChecks } from '../../../ci/commit-checks.ts';
 import { jobUser } from '../../../ci/job-user.ts';
 import type { Context, Reporter } from '../../../model/context.ts';
 import { createLocalLog, type LocalStore } from '../state/store.ts';
+import { memoryIn } from './job-memory.ts';
 import { loadKeys, openSecretsFile } from './key-file.ts';
 import { localNetwork, localReceivers } from './network.ts';
 import { localRoles, simulatedRoles } from './roles.ts';
@@ -34,6 +35,8 @@ export interface PortOptions {
   readonly folder: string;
   readonly gitFolder: string;
   readonly sim: boolean;
+  /** From `--memory`, in bytes. */
+  readonly memory?: number | undefined;
   /** Set if the state is in PostgreSQL. */
   readonly postgres?: PostgresPlace & { readonly keys: Keys };
 }
@@ -47,7 +50,7 @@ interface JobPorts {
 /** The composition root of local runs. It loads no AWS SDK. */
 export async function openJobPorts(
   store: LocalStore,
-  { folder, gitFolder, sim, postgres }: PortOptions,
+  { folder, gitFolder, sim, postgres, memory }: PortOptions,
   context: Context,
 ): Promise<JobPorts> {
   const keys = postgres?.keys ?? (await loadKeys(folder, store.table));
@@ -65,7 +68,11 @@ export async function openJobPorts(
   const credentials = Object.fromEntries(
     Object.entries({ ...context.environment, ...environment }).filter(([name]) => !Object.hasOwn(harmless, name)),
   );
-  const tools = localToolRunner(folder, { ...store, postgres }, context);
+  const tools = localToolRunner(
+    folder,
+    { ...store, postgres, memory: memory ?? memoryIn(context.environment) },
+    context,
+  );
   const machine = localStateMachine(store.queues, context.log, () => store.clock.now());
   const direct = directFetch();
   const checkout = postgres

@@ -39,7 +39,8 @@ if (process.env[spareVariable] !== undefined) {
   Object.assign(process.env, JSON.parse(variables));
 }
 const isShared = process.env[sideVariable] !== undefined;
-await startJob(isShared ? openShared : (file) => announcing(sqliteObjects(openDatabase(file), systemClock)), {
-  listMs: isShared ? 100 : 20,
-  lingerMs: 3_000,
-});
+await startJob(
+  isShared ? openShared : (file) => announcing(sqliteObjects(openDatabase(file), systemClock)),
+  { listMs: isShared ? 100 : 20, lingerMs: 3_000 },
+  (token, event) => process.stderr.write(`${token} ${JSON.stringify(event)}\n`),
+);

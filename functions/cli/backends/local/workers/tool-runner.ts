@@ -7,17 +7,24 @@ import { type BuildStatus, createBuilds } from '../../../../../infra/local/build
 import {
   bucketVariable,
   cacheFolderVariable,
+  memoryVariable,
   purposeVariable,
   sideVariable,
   tokenVariable,
 } from '../../../../../shared/iac/jobs/job-environment.ts';
 import { parseToolToken } from '../../../../../shared/iac/jobs/tool-token.ts';
 import { stackTool } from '../../../../../shared/iac/stack-tools.ts';
+import { formatMemory } from '../../../../../shared/input/memory-size.ts';
 import { definedFields } from '../../../../../shared/json/defined-fields.ts';
+import { tryParseJson } from '../../../../../shared/json/json-value.ts';
+import { systemClock } from '../../../../../shared/platform/clock.ts';
 import type { ToolJobDetails, ToolJobState, ToolRunner } from '../../../../../shared/ports/tool-runner.ts';
+import { folderStore } from '../../../../tool-job/cache/store.ts';
+import type { JobEvent } from '../../../../tool-job/memory/gate.ts';
 import type { Context } from '../../../model/context.ts';
 import { databaseFile } from '../migration/migrate.ts';
 import type { LocalStore } from '../state/store.ts';
+import { openJobMemory } from './job-memory.ts';
 import { jobProgram } from './job-program.ts';
 
 export interface PostgresPlace {
@@ -37,14 +44,17 @@ const states: Readonly<Record<BuildStatus, ToolJobState>> = {
 const minMinutes = 5;
 /** How long an interrupted tool gets to save its state. */
 const graceMs = 100_000;
-/** Jobs that share a process. They all run at once, but unpack their checkouts on one thread, so a larger machine gets more processes. */
+/** Jobs that share a process. They unpack their checkouts on one thread, so a larger machine gets more processes. */
 const jobsPerBuild = Math.max(8, Math.ceil(96 / availableParallelism()));
 
-/** Runs tool jobs as child processes, which end with this process. Their mailbox is in `store.postgres`, or else in the folder. */
+/** Runs tool jobs as child processes, which end with this process. Their mailbox is in `store.postgres`, or else in the folder. `store.memory` is the budget, in bytes. */
 export function localToolRunner(
   folder: string,
   store: Pick<LocalStore, 'queues'> &
-    Partial<Pick<LocalStore, 'clock'>> & { readonly postgres?: PostgresPlace | undefined },
+    Partial<Pick<LocalStore, 'clock'>> & {
+      readonly postgres?: PostgresPlace | undefined;
+      readonly memory?: number | undefined;
+    },
   { environment, log }: Context,
   spawnJob?: BuildProgram,
 ): ToolRunner & { close(): Promise<void> } {
@@ -55,17 +65,35 @@ export function localToolRunner(
       .control({ ...controlHeader.toolEnded, variables: [{ name: tokenVariable, value: token }] })
       .catch((error: unknown) => log('cannot report the progress of a tool job', error));
   }
-  const program = spawnJob ?? jobProgram(environment, wake);
+  const cache = join(folder, 'cache');
+  const memory = openJobMemory({ clock: systemClock, store: folderStore(cache), budget: store.memory }, wake);
   const launch: BuildProgram = (entry, variables) => {
-    const child = program(entry, variables);
-    void child.ended.then(() => wake(variables[tokenVariable] ?? ''));
+    const running = new Set<string>();
+    /** A line is a token alone after a write to its mailbox, or a token and an event. */
+    function onLine(line: string): void {
+      const [token = '', json] = line.split(' ');
+      const event = json && (tryParseJson(json) as JobEvent | undefined);
+      if (event) note(token, event);
+      else wake(line);
+    }
+    function note(token: string, event: JobEvent): void {
+      if (event.is === 'ended') running.delete(token);
+      else running.add(token);
+      memory.note(token, event);
+    }
+    const child = (spawnJob ?? jobProgram(environment, onLine))(entry, variables);
+    void child.ended.then(() => {
+      for (const token of running) note(token, { is: 'ended', hasSucceeded: false });
+      wake(variables[tokenVariable] ?? '');
+    });
     return child;
   };
   const builds = createBuilds(launch, undefined, log, () => store.clock?.now() ?? Date.now());
   const storage = {
     ...definedFields({ [sideVariable]: store.postgres?.side }),
     [bucketVariable]: store.postgres?.url ?? databaseFile(folder),
-    [cacheFolderVariable]: join(folder, 'cache'),
+    [cacheFolderVariable]: cache,
+    ...(store.memory && { [memoryVariable]: formatMemory(store.memory) }),
   };
   const versions = new Map<string, Promise<string>>();
   for (const name of ['plan', 'apply'])
@@ -92,6 +120,7 @@ export function localToolRunner(
 
   return {
     jobsPerBuild,
+    reserveMemory: memory.reserveMemory,
     async start({ token, purpose, timeoutMs }) {
       const timeoutMinutes = Math.max(minMinutes, Math.ceil(timeoutMs / 60_000));
       const build = builds.start({ project: purpose, token, variables: { [tokenVariable]: token }, timeoutMinutes });
@@ -106,7 +135,7 @@ export function localToolRunner(
     inspect,
     state: async (job) => (await inspect(job)).state,
     stop: async (job) => void builds.stopBuild(job),
-    close: () => builds.stop(graceMs),
+    close: () => builds.stop(graceMs).finally(memory.close),
   };
 }
 
