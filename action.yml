@@ -6,7 +6,7 @@ branding:
 
 inputs:
   command:
-    description: validate, plan, apply, destroy, approve, rollback, plan-rollback, drift, clean-up or dispatch.
+    description: validate, plan, merge-preview, apply, destroy, approve, rollback, plan-rollback, drift, clean-up or dispatch.
     default: validate
   installation:
     description: Name of the installation in AWS. Without it, every command but validate needs LOCKKEEPER_STATE in env.
@@ -68,6 +68,9 @@ inputs:
     description: For dispatch, the command that a user typed, such as "resource recreate migrate --pr 7".
   reviewed:
     description: For dispatch, whether this job runs in the GitHub environment that has the required reviewers.
+    default: "false"
+  announce:
+    description: For merge-preview, whether to plan nothing and only withdraw the comment's earlier plan. That needs no checkout or secret.
     default: "false"
   if-unplanned:
     description: For apply on a schedule, whether to skip a commit that has had a run.

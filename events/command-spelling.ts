@@ -15,7 +15,7 @@ export const spellings: ReadonlyMap<string, string> = new Map([
   ...inGroup('state', 'keys recover'),
   ['unsaved-state', 'state unsaved'],
   ...inGroup('aws', 'setup secrets retire'),
-  ...inGroup('tools', 'recipes schema completion mcp dispatch'),
+  ...inGroup('tools', 'recipes schema completion mcp dispatch merge-preview'),
 ]);
 
 function inGroup(group: string, names: string): [name: string, spelling: string][] {

@@ -27,6 +27,7 @@ const commands = [
   'drift',
   'clean-up',
   'dispatch',
+  'merge-preview',
 ] as const;
 
 /** Repeats the defaults of action.yml, because GitHub applies a default only to an omitted input, not to an empty one. */
@@ -58,6 +59,7 @@ export const inputSchema = z.object({
   digest: text,
   run: text,
   reviewed: boolean.default(false),
+  announce: boolean.default(false),
   'if-unplanned': boolean.default(false),
   comment: boolean.default(true),
   'github-token': text,
@@ -105,7 +107,13 @@ export function readStep({ environment, cwd, version }: Pick<Context, 'environme
   return { inputs, root, invocation: resolved };
 }
 
-const commandOfInput = { digest: 'approve', run: 'dispatch', reviewed: 'dispatch', 'if-unplanned': 'apply' } as const;
+const commandOfInput = {
+  digest: 'approve',
+  run: 'dispatch',
+  reviewed: 'dispatch',
+  announce: 'merge-preview',
+  'if-unplanned': 'apply',
+} as const;
 
 const emptyDigest = (): LockkeeperError =>
   usageError(
@@ -121,6 +129,10 @@ function ownArguments(inputs: Inputs): string[] {
       throw inputError(name, `it needs the command ${commandOfInput[name]}`);
   if (inputs['if-unplanned']) return ['--if-unplanned'];
   if (command === 'dispatch') return [...(reviewed ? ['--reviewed'] : []), '--', run];
+  if (command === 'merge-preview') {
+    if (installation !== undefined) throw inputError('command', 'an installation makes its own merge previews');
+    return inputs.announce ? ['--announce'] : [];
+  }
   if (command === 'approve') {
     if (installation !== undefined)
       throw inputError('command', 'an installation takes approvals from people, not from a job');

@@ -14,7 +14,7 @@ import { createRedactor } from '../../../shared/redact/redactor.ts';
 import { Interrupted, interruptedExit } from '../../queries/interrupted.ts';
 import { readerOf } from '../../queries/reader.ts';
 import type { CommandResult } from '../../queries/result.ts';
-import { ciFacts, isForkEvent } from '../checkout/git/ci-variables.ts';
+import { isDependabotEvent, isForkEvent } from '../checkout/git/ci-variables.ts';
 import { stateUrlOf, unwrapStateVariables } from '../checkout/state-variables.ts';
 import type { CommentOutcome } from '../ci/comment-result.ts';
 import { withSharing } from '../ci/host-form.ts';
@@ -91,7 +91,7 @@ async function runStep(workspace: Context, console: Console): Promise<StepOutcom
       const { runInInstallation } = await import('./run-in-installation.ts');
       return { step, result: await runInInstallation(step, installation, context, print) };
     }
-    if (stateUrlOf({}, context.environment) === undefined) throw noStateError(command);
+    if (command !== 'merge-preview' && stateUrlOf({}, context.environment) === undefined) throw noStateError(command);
     return { step, result: await (await import('./run-on-runner.ts')).runOnRunner(step, context) };
   } catch (error) {
     const reader = step ? readerOf(step.invocation) : anyReader;
@@ -112,11 +112,11 @@ function skipReason(
   { inputs: { command, installation } }: Step,
   environment: Context['environment'],
 ): StepOutcome['skipped'] {
-  if (command === 'validate' || command === 'approve' || command === 'rollback') return undefined;
+  // These fail instead, or need no secret.
+  if (['validate', 'approve', 'rollback', 'merge-preview'].includes(command)) return undefined;
   if (isForkEvent(environment)) return 'fork';
   const hasState = installation !== undefined || stateUrlOf({}, environment) !== undefined;
-  const isDependabots = environment['GITHUB_ACTOR'] === 'dependabot[bot]' && ciFacts(environment).pullRequest;
-  return !hasState && isDependabots ? 'dependabot' : undefined;
+  return !hasState && isDependabotEvent(environment) ? 'dependabot' : undefined;
 }
 
 const noStateError = (command: string): LockkeeperError =>
@@ -132,7 +132,10 @@ async function commentOn(
   clock: Runner['clock'],
 ): Promise<CommentOutcome> {
   if (!step?.inputs.comment || step.inputs.installation !== undefined || skipped || context.signal.aborted) return {};
-  if (!['plan', 'apply', 'destroy'].includes(step.inputs.command) && !result.report && !result.removals) return {};
+  // A fork's token cannot write.
+  if (step.inputs.command === 'merge-preview' && isForkEvent(context.environment)) return {};
+  const reportsFailures = ['plan', 'apply', 'destroy', 'merge-preview'].includes(step.inputs.command);
+  if (!reportsFailures && !result.report && !result.removals) return {};
   const { commentResult } = await import('../ci/comment-result.ts');
   return commentResult(result, step.invocation, { ...context, cwd: step.root }, clock);
 }

@@ -10,6 +10,7 @@ import { readerOf } from '../../queries/reader.ts';
 import type { CommandResult } from '../../queries/result.ts';
 import { readPlanFile } from '../checkout/project/plan-file.ts';
 import type { CommentOutcome } from '../ci/comment-result.ts';
+import { mergeText } from '../ci/merge-text.ts';
 import { deniedIn, type EnvironmentSummary } from '../commands/validate.ts';
 import type { Context } from '../model/context.ts';
 import { maskedJson } from '../output/console.ts';
@@ -79,12 +80,18 @@ export function buildStepReport(
       ...(skipped ? [{ level: 'notice', title: 'Lockkeeper', message: skipNotices[skipped] } as const] : []),
     ],
     outputs: outputsOf(outcome, redactor),
-    summary:
-      step && (report || hasTextSummary(outcome))
-        ? resultMarkdown(result, step.invocation, { redactor, environment }, maxSummaryLength)
-        : findingsMarkdown(title, findings, reader),
+    summary: resultSummary(outcome, { redactor, environment }) ?? findingsMarkdown(title, findings, reader),
     json: maskedJson(step ? envelope : { ...envelope, command: null }, redactor, 2),
   };
+}
+
+/** Undefined if the step has only findings to show. */
+function resultSummary(outcome: StepOutcome, job: Pick<Context, 'redactor' | 'environment'>): string | undefined {
+  const { step, result } = outcome;
+  if (step?.inputs.command === 'merge-preview')
+    return step.inputs.announce ? '' : mergeText(result, step.invocation, job, maxSummaryLength).text;
+  if (!step || !(result.report || hasTextSummary(outcome))) return undefined;
+  return resultMarkdown(result, step.invocation, job, maxSummaryLength);
 }
 
 /** These commands may report no run, so their text is the summary. */

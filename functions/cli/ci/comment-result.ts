@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
 import { hintOf } from '../../../shared/advice/sentences.ts';
-import { codedError, hasCode, orUndefined, type Problem, problemOf, usageError } from '../../../shared/errors/error.ts';
+import { hasCode, orUndefined, type Problem, problemOf, usageError } from '../../../shared/errors/error.ts';
 import { definedFields } from '../../../shared/json/defined-fields.ts';
 import { isReadOnly } from '../../../shared/model/run/purpose/purpose.ts';
 import type { RunReport } from '../../../shared/model/run/report.ts';
@@ -12,18 +12,13 @@ import { resolveScope } from '../checkout/release.ts';
 import type { Context } from '../model/context.ts';
 import type { Invocation } from '../model/input.ts';
 import { resultMarkdown, resultsByPlan } from '../output/markdown.ts';
-import {
-  commentBody,
-  fitted,
-  isNews,
-  isOurComment,
-  type Label,
-  latestSections,
-  roomFor,
-  type Section,
-  sectionsOf,
-} from './comment-sections.ts';
-import type { CommentThread, HostComment } from './comment-thread.ts';
+import type { CommentThread } from './comment-thread.ts';
+import { type Draft, keepComment } from './keep-comment.ts';
+import { mergeSubjects } from './merge-sections.ts';
+import { type MergeDocument, mergeText } from './merge-text.ts';
+import { readPullRequest } from './pull-requests.ts';
+
+type JobContext = Pick<Context, 'environment' | 'redactor' | 'cwd'>;
 
 /** Both are absent if there is no pull request. */
 export interface CommentOutcome {
@@ -35,7 +30,7 @@ export interface CommentOutcome {
 export async function commentResult(
   { removals, ...result }: CommandResult,
   input: Invocation,
-  context: Pick<Context, 'environment' | 'redactor' | 'cwd'>,
+  context: JobContext,
   clock: Pick<Clock, 'now' | 'sleep'>,
 ): Promise<CommentOutcome> {
   if (removals) {
@@ -49,24 +44,26 @@ export async function commentResult(
   }
   // A mistyped command, or one that only reads, says nothing new about the preview.
   if (input.command === 'dispatch' && !result.report) return {};
-  const { environment: variables, redactor, cwd } = context;
+  const { environment: variables, cwd } = context;
+  const isMerge = input.command === 'merge-preview';
   let thread: CommentThread | undefined;
   try {
-    const { pullRequest, environment } = result.report ?? (await resolveScope(input, variables, cwd));
+    // A merge preview's report is in the default branch's scope.
+    const place = (isMerge ? undefined : result.report) ?? (await resolveScope(input, variables, cwd));
+    const { pullRequest, environment } = place;
     if (pullRequest === undefined) return {};
-    const job = Number(variables['GITHUB_RUN_ID'] ?? variables['CI_PIPELINE_ID']) || 0;
-    const pathOf = (path: string): string =>
-      posix.normalize(orUndefined(() => planReference(repositoryRoot(cwd), cwd, path)) ?? path);
-    const drafts = resultsByPlan(result).map((part): Draft => {
-      const path = pathOf(part.report?.plan.path ?? input.plan);
-      return {
-        label: redactor.maskJson({ environment, path, job, at: clock.now(), ...ledgerFacts(part.report) }),
-        render: (longest) => resultMarkdown(part, input, context, longest),
-      };
-    });
+    const stamp = { environment, job: Number(variables['GITHUB_RUN_ID'] ?? variables['CI_PIPELINE_ID']) || 0 };
+    const drafts = (isMerge ? mergeDrafts : runDrafts)(result, input, context, { ...stamp, at: clock.now() });
+    const subjects = await mergeSubjects(context);
+    const hasMergeJobs = isMerge || subjects.some(({ hasJob }) => hasJob);
+    const isRemoval = input.command === 'destroy' || result.report?.kind === 'destroy';
     thread = await openThread(context, pullRequest);
-    const { url } = await keepComment(thread, drafts, clock);
-    return { url, ...definedFields({ warning: await thread.checkToken?.() }) };
+    const kept = await keepComment(thread, drafts, clock, {
+      subjects: isRemoval ? [] : subjects,
+      commit: ('commit' in place ? place.commit : place.sha) ?? '',
+      readPull: hasMergeJobs ? () => readPullRequest(context, pullRequest) : undefined,
+    });
+    return { url: kept?.url, ...definedFields({ warning: await thread.checkToken?.() }) };
   } catch (error) {
     const problem = problemOf(error);
     const { code, message } = problem;
@@ -93,60 +90,33 @@ export async function openThread(
   );
 }
 
+type Stamp = Pick<Draft['label'], 'environment' | 'job' | 'at'>;
+
+const pathOf = (cwd: string, path: string): string =>
+  posix.normalize(orUndefined(() => planReference(repositoryRoot(cwd), cwd, path)) ?? path);
+
+function runDrafts(result: CommandResult, input: Invocation, context: JobContext, stamp: Stamp): Draft[] {
+  return resultsByPlan(result).map((part) => {
+    const path = pathOf(context.cwd, part.report?.plan.path ?? input.plan);
+    return {
+      label: context.redactor.maskJson({ ...stamp, path, ...ledgerFacts(part.report) }),
+      render: (longest) => resultMarkdown(part, input, context, longest),
+    };
+  });
+}
+
+/** A closed pull request keeps the plan that was reviewed. */
+function mergeDrafts(result: CommandResult, input: Invocation, context: JobContext, stamp: Stamp): Draft[] {
+  const { reason }: MergeDocument = result.document;
+  if (reason === 'closed') return [];
+  const { plan, commit, glyph, title } = mergeText(result, input, context, 0);
+  const label = { ...stamp, path: pathOf(context.cwd, input.plan), merge: { plan, commit, glyph, title } };
+  return [{ label, render: (longest) => mergeText(result, input, context, longest).text }];
+}
+
 /** Before their first apply, several plan files can all be planned as `main`. */
 function ledgerFacts(report: RunReport | undefined): Pick<Draft['label'], 'name' | 'wroteAt'> {
   if (!report || isReadOnly(report.kind)) return {};
   const hasWorked = report.lines.length > 0 && ['complete', 'partial', 'failed'].includes(report.status);
   return { name: report.plan.name, ...(hasWorked && { wroteAt: Date.parse(report.finishedAt) }) };
-}
-
-/** A section that can still be rendered at any length. */
-interface Draft {
-  readonly label: Label;
-  readonly render: (longest: number) => string;
-}
-
-const maxWrites = 4;
-
-/** Long enough for a job that read the comment before our write to have made its own. */
-const settleMs = 1_500;
-
-/**
- * Puts the drafts into the pull request's one comment, unless it has later reports, and returns that comment.
- * No host has a conditional write, so each write is read back. That finds a lost answer, a section that another job
- * overwrote, and a second comment that another job created, which is merged into the oldest.
- * @throws LockkeeperError if the host refuses, or the comment does not settle.
- */
-export async function keepComment(
-  thread: CommentThread,
-  drafts: readonly Draft[],
-  clock: Pick<Clock, 'sleep'>,
-): Promise<HostComment> {
-  let failure: unknown = codedError('CODE_HOST', 'Other jobs kept overwriting it.');
-  for (let writes = 0; ; writes += 1) {
-    const ours = (await thread.listOwn()).filter(({ body }) => isOurComment(body));
-    const [first, ...duplicates] = ours.sort((left, right) => left.id - right.id);
-    const shown = latestSections(ours.flatMap(({ body }) => sectionsOf(body)));
-    const news = drafts.filter(({ label }) => isNews(shown, label));
-    if (first && duplicates.length === 0 && news.length === 0) return first;
-    if (writes === maxWrites) throw failure;
-    const body = bodyWith(shown, news, thread.maxLength);
-    try {
-      await (first ? thread.edit(first.id, body) : thread.create(body));
-      for (const { id } of duplicates) await thread.remove(id);
-    } catch (error) {
-      const wasDeleted = first !== undefined && hasCode(error, 'PROVIDER_NOT_FOUND');
-      if (!wasDeleted && !hasCode(error, 'PROVIDER_TIMEOUT', 'PROVIDER_TRANSIENT', 'CODE_HOST')) throw error;
-      failure = error;
-    }
-    await clock.sleep(settleMs);
-  }
-}
-
-function bodyWith(shown: readonly Section[], news: readonly Draft[], maxLength: number): string {
-  const added = news.map(({ label, render }) => ({
-    label,
-    text: render(roomFor(shown, label, maxLength) / news.length),
-  }));
-  return commentBody(fitted(latestSections([...shown, ...added]), maxLength));
 }

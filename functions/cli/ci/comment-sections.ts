@@ -1,9 +1,16 @@
 /**
  * The text of a pull request's one comment: a marker, then a section for each plan and environment. A section starts
  * with a hidden label that says what it reports and how new it is, so a job needs no state to update the comment.
+ * What the merge would do in protected environments comes first.
  */
 import { z } from 'zod';
 import { orUndefined } from '../../../shared/errors/error.ts';
+import {
+  byUrgency,
+  type MergeSummary,
+  mergeOverview,
+  mergeStates,
+} from '../../../shared/render/github/merge-overview.ts';
 
 const marker = '<!-- lockkeeper ci -->';
 const labelLine = /^<!-- lockkeeper section: ([\w-]+) -->$/m;
@@ -19,6 +26,8 @@ const label = z.object({
   at: z.number(),
   /** When its run ended, by the state's clock. Only for a run that worked on the scope's resources. */
   wroteAt: z.number().optional(),
+  /** Set if the section says what merging `commit` would do. */
+  merge: z.object({ plan: z.string(), commit: z.string(), glyph: z.string(), title: z.string() }).optional(),
 });
 
 export type Label = z.infer<typeof label>;
@@ -43,7 +52,16 @@ export function sectionsOf(body: string): Section[] {
 const sectionText = ({ label: fields, text }: Section): string =>
   `\n<!-- lockkeeper section: ${Buffer.from(JSON.stringify(fields)).toString('base64url')} -->\n${text.trim()}\n`;
 
-export const commentBody = (sections: readonly Section[]): string => marker + sections.map(sectionText).join('');
+const summaryOf = ({ label: { environment, merge } }: Section): MergeSummary | undefined =>
+  merge && { ...merge, environment };
+
+/** The overview stands before the first label, so it is never read back. */
+export function commentBody(sections: readonly Section[]): string {
+  const overview = mergeOverview(sections.flatMap((section) => summaryOf(section) ?? []));
+  return marker + (overview && `\n${overview}`) + sections.map(sectionText).join('');
+}
+
+export const isPlanning = ({ merge }: Label): boolean => merge?.glyph === mergeStates.planning.glyph;
 
 const isSameSubject = (one: Label, other: Label): boolean =>
   one.environment === other.environment &&
@@ -51,6 +69,8 @@ const isSameSubject = (one: Label, other: Label): boolean =>
 
 /** Of two runs that wrote, the later one describes what exists, whichever job started first. */
 function isLater(one: Label, other: Label): boolean {
+  // A re-run of an older job plans the same head with a newer default branch.
+  if (one.merge || other.merge) return one.at > other.at && !(isPlanning(one) && isPlanning(other));
   const written = one.wroteAt !== undefined && other.wroteAt !== undefined ? one.wroteAt - other.wroteAt : 0;
   return (written || one.job - other.job || one.at - other.at) > 0;
 }
@@ -65,29 +85,49 @@ export function latestSections(sections: readonly Section[]): Section[] {
   for (const section of sections)
     if (isNews(kept, section.label))
       kept = [...kept.filter((old) => !isSameSubject(old.label, section.label)), section];
-  const keyOf = ({ label: { environment, path } }: Section): string => `${environment} ${path}`;
-  return kept.sort((one, other) => (keyOf(one) < keyOf(other) ? -1 : 1));
+  return kept.sort(inOrder);
 }
 
-/** How long a new section's text may be: what the others leave, and at least an equal share. */
+function inOrder(one: Section, other: Section): number {
+  const [left, right] = [summaryOf(one), summaryOf(other)];
+  if (left && right) return byUrgency(left, right);
+  if (left || right) return left ? -1 : 1;
+  const keyOf = ({ label: { environment, path } }: Section): string => `${environment} ${path}`;
+  return keyOf(one) < keyOf(other) ? -1 : 1;
+}
+
+/** The part of the comment that merge previews share. */
+const mergeShare = 0.75;
+
+/**
+ * How long a new section's text may be. A merge preview gets an equal part of their share, so that a later one fits too.
+ * Any other gets what the others leave, and at least an equal part of what the merge previews leave.
+ */
 export function roomFor(sections: readonly Section[], news: Label, maxLength: number): number {
   const others = sections.filter((old) => !isSameSubject(old.label, news));
-  const room = Math.max(maxLength - commentBody(others).length, maxLength / (others.length + 1));
+  const merges = others.filter((old) => old.label.merge);
+  const equalPart = (maxLength - commentBody(merges).length) / (others.length - merges.length + 1);
+  const room = news.merge
+    ? (maxLength * mergeShare) / (merges.length + 1)
+    : Math.max(maxLength - commentBody(others).length, equalPart);
   return room - commentBody([{ label: news, text: '' }]).length;
 }
 
 const omitted = 'Details omitted for length. The job’s log has them.';
 
+/** Merge previews are given up last. */
+const mergesLast = (one: Section, other: Section): number => Number(!!one.label.merge) - Number(!!other.label.merge);
+
 /** Cuts the longest sections down to their heading until the comment fits. As a last resort, drops the oldest. */
 export function fitted(sections: readonly Section[], maxLength: number): readonly Section[] {
   let shown = sections;
   const fits = (): boolean => commentBody(shown).length <= maxLength;
-  for (const long of sections.toSorted((one, other) => other.text.length - one.text.length)) {
+  for (const long of sections.toSorted((one, other) => mergesLast(one, other) || other.text.length - one.text.length)) {
     if (fits()) return shown;
     const text = `${/^### .*/m.exec(long.text)?.[0] ?? ''}\n\n${omitted}`;
     shown = shown.map((one) => (one === long ? { ...one, text } : one));
   }
-  for (const old of shown.toSorted((one, other) => one.label.at - other.label.at))
+  for (const old of shown.toSorted((one, other) => mergesLast(one, other) || one.label.at - other.label.at))
     if (!fits()) shown = shown.filter((one) => one !== old);
   return shown;
 }

@@ -1,8 +1,9 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { createRedactor } from '../../../shared/redact/redactor.ts';
 import { type FakeGitlab, gitlabBot, gitlabTokens, startFakeGitlab } from '../../../test/support/ci/gitlab-api.ts';
-import { keepComment, openThread } from './comment-result.ts';
+import { openThread } from './comment-result.ts';
 import type { HostComment } from './comment-thread.ts';
+import { keepComment } from './keep-comment.ts';
 
 type Report = (text: string, variables?: Record<string, string>) => Promise<HostComment>;
 
@@ -23,7 +24,9 @@ async function mergeRequest(): Promise<{ gitlab: FakeGitlab; report: Report }> {
     };
     const thread = await openThread({ environment, redactor: createRedactor() }, 3);
     const label = { environment: 'preview', path: 'release.plan.yaml', job: ++job, at: job };
-    return keepComment(thread, [{ label, render: () => text }], { sleep: async () => undefined });
+    return (await keepComment(thread, [{ label, render: () => text }], {
+      sleep: async () => undefined,
+    })) as HostComment;
   };
   return { gitlab, report };
 }

@@ -1,5 +1,5 @@
 import { noSelectors, ofLedger } from '../selectors/declarations.ts';
-import { type CommandSpec, digestFile, flag, jobOutput } from './spec.ts';
+import { type CommandSpec, comment, digestFile, flag, jobOutput } from './spec.ts';
 
 export const integrationCommands = {
   mcp: {
@@ -30,6 +30,25 @@ export const integrationCommands = {
     },
     examples: ['--env preview "resource recreate migrate --pr 7"'],
     load: async () => (await import('../commands/release/dispatch.ts')).dispatchCommand,
+  },
+  'merge-preview': {
+    summary: 'In a pull request’s CI job, plan what the merge would change',
+    details:
+      'The generated workflows use it for an environment with `plan_on_pull_request: ci`. It merges the pull request into the default branch’s tip, checks that out, and plans it with the review role’s LOCKKEEPER_STATE.',
+    options: [comment, flag('--announce', 'plan nothing, and only withdraw the comment’s earlier plan')],
+    selectors: {
+      uses: ['env', 'plan'],
+      refuses: [
+        {
+          names: ['pr', 'branch', 'sha'],
+          message: 'tools merge-preview plans the job’s own pull request.',
+          hint: 'Pass only --env and --plan.',
+        },
+      ],
+    },
+    examples: ['--env production --comment'],
+    access: 'files',
+    load: async () => (await import('../commands/release/merge-preview.ts')).mergePreviewCommand,
   },
   completion: {
     summary: 'Print the tab completion script for a shell',

@@ -50,7 +50,8 @@ export const repeatable = (usage: string, help: string): Option =>
 export const reconcile = flag('--reconcile', 'overwrite changes made outside Lockkeeper').default(false);
 
 export const markdown = flag('--format <format>', 'print the result as Markdown').choices(['markdown']);
-export const jobOutput = [markdown, flag('--comment', 'in CI: report in one comment on the pull request')];
+export const comment = flag('--comment', 'in CI: report in one comment on the pull request');
+export const jobOutput = [markdown, comment];
 export const digestFile = flag(
   '--digest-file <file>',
   'write the digest that awaits approval, or nothing, to this file',

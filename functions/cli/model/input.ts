@@ -136,6 +136,8 @@ export interface Invocation extends SetupFlags {
   /** For `dispatch`: the command as a user typed it, and whether the job has waited for the environment's reviewers. */
   readonly typed?: string;
   readonly reviewed?: boolean;
+  /** For `merge-preview`: plan nothing, and only say in the comment that a plan will follow. */
+  readonly announce?: boolean;
 }
 
 export const buildLineCommand = (

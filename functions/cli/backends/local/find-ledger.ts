@@ -40,7 +40,8 @@ interface Candidate {
 }
 
 /** These open no local ledger, or pass their folder on to the commands that do. */
-const withoutLedger = /^(?:init|validate|recipes|schema|completion|mcp|dispatch|setup|secrets.*|retire|clean-up)$/;
+const withoutLedger =
+  /^(?:init|validate|recipes|schema|completion|mcp|dispatch|merge-preview|setup|secrets.*|retire|clean-up)$/;
 /** For these, `--plan` is only a filter. */
 const filtersByPlan = /^(?:status|runs|approve|reject)$/;
 /** These open the folder themselves, without the backend. */

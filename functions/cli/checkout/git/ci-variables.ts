@@ -38,6 +38,10 @@ export function isForkEvent(environment: Environment): boolean {
   return pull !== undefined && pull.head?.repo?.id !== repository?.id;
 }
 
+/** Whether Dependabot started this job for a pull request. It then has only Dependabot's own secrets. */
+export const isDependabotEvent = (environment: Environment): boolean =>
+  environment['GITHUB_ACTOR'] === 'dependabot[bot]' && Boolean(ciFacts(environment).pullRequest);
+
 function gitlabFacts(environment: Environment): Facts {
   return withoutEmpty({
     branch: environment['CI_MERGE_REQUEST_SOURCE_BRANCH_NAME'] || environment['CI_COMMIT_REF_NAME'],
