@@ -9,11 +9,11 @@ import { maxBytes, readFileUpTo } from '../../../shared/input/limits.ts';
 import type { Policy } from '../../../shared/model/config/policy.ts';
 import { environmentPolicy, isProtected, policyOf } from '../../../shared/policy/policy.ts';
 import { soakIn } from '../../../shared/policy/promotion.ts';
-import type { RoleSide } from '../../../shared/table/side.ts';
+import type { DatabaseRole } from '../../../shared/table/side.ts';
 import { readPolicyFile } from '../checkout/project/policy-file.ts';
 import { repositoryRoot } from '../checkout/project/project-folder.ts';
 import { isStateVariable } from '../checkout/state-variables.ts';
-import { githubPath } from '../ci/workflow-names.ts';
+import { githubPath, mergePreviewVerb, reviewName } from '../ci/workflow-names.ts';
 
 interface NeededTimer {
   /** The GitHub environment of the soak's job. Undefined if the workflow has no such job. */
@@ -26,7 +26,7 @@ export interface NeededEnvironment {
   readonly name: string;
   /** In the plans. */
   readonly environment: string;
-  readonly role: RoleSide;
+  readonly role: DatabaseRole;
   /** Only the default branch may use it. */
   readonly isLimited: boolean;
   /** One of its jobs approves a plan. */
@@ -37,6 +37,10 @@ export interface NeededEnvironment {
   /** Set if commits soak before they enter `environment`. */
   readonly soak?: NeededTimer | undefined;
 }
+
+/** GitHub environments with the same owner get the same tokens. A merge preview never gets those of a release. */
+export const tokenOwner = ({ environment, role }: NeededEnvironment): string =>
+  role === 'review' ? reviewName(environment) : environment;
 
 const inputs = z.looseObject({ environment: z.unknown().optional(), command: z.unknown().optional() });
 const job = z.looseObject({
@@ -81,20 +85,25 @@ export function workflowNeeds(text: string, policy: Policy): NeededEnvironment[]
   const all = Object.entries(data.jobs).flatMap(([id, one]): Job[] => (one.environment ? [{ ...one, id }] : []));
   const jobs = all.filter((one) => secretsIn([one, data.env]).some(isStateVariable));
   if (jobs.length === 0) throw unusable('has no job with an environment and the secret LOCKKEEPER_STATE');
-  return [...Map.groupBy(jobs, nameOf)].map(([name, group]) => {
+  return [...Map.groupBy(jobs, nameOf)].map(([name, group]): NeededEnvironment => {
     const steps = group.flatMap((one) => one.steps.flatMap((step) => (step.with ? [step.with] : [])));
-    const [environment, ...others] = new Set(
-      steps.flatMap((step) => (step.environment && step.command !== 'validate' ? String(step.environment) : [])),
-    );
+    const working = steps.filter((step) => step.environment && step.command !== 'validate');
+    const [environment, ...others] = new Set(working.map((step) => String(step.environment)));
     if (environment === undefined || others.length > 0 || `${name}${environment}`.includes('${{'))
       throw unusable(`does not use ${name} for exactly one named environment, so its role is unknown`);
+    const secrets = secretsIn([group, data.env]);
+    const previewsMerge = working.map(({ command }) => command === mergePreviewVerb);
+    if (previewsMerge.every(Boolean))
+      return { name, environment, role: 'review', isLimited: false, approves: false, secrets, urgentJobs: [] };
+    if (previewsMerge.some(Boolean))
+      throw unusable(`uses ${name} for a merge preview and for other commands, whose secrets no pull request may get`);
     const role = isProtected(policy, environment) ? 'production' : 'preview';
     const hasPreviews = policy.plans.some(({ events }) => events.pullRequest.includes(environment));
     const approves = role === 'production' && steps.some(({ command }) => command === 'approve');
     const isLimited = role === 'production' || !hasPreviews;
     const urgentJobs = group.filter(isUrgent).map(({ id }) => id);
     const soak = neededTimer(policy, environment, all);
-    return { name, environment, role, isLimited, approves, secrets: secretsIn([group, data.env]), urgentJobs, soak };
+    return { name, environment, role, isLimited, approves, secrets, urgentJobs, soak };
   });
 }
 

@@ -105,3 +105,23 @@ changes:
     env: { TOKEN: { secret: env://SMOKE_TOKEN } }
 `,
 };
+
+/** Production has a read-only stand-in for two of its three secrets. */
+export const withMergePreviews: Files = {
+  'lockkeeper.yaml': `version: 1
+plans:
+  - { name: web, path: apps/web/release.plan.yaml }
+  - { name: infra, path: infra/release.plan.yaml }
+environments:
+  production:
+    plan_on_pull_request: ci
+    stacks: { secrets: { CLOUDFLARE_API_TOKEN: "env://DNS_TOKEN", TF_VAR_key: "env://SIGNING_KEY" } }
+    read_credentials: { VERCEL_TOKEN: VERCEL_READ_TOKEN }
+    read_secrets: { "env://DNS_TOKEN": "env://DNS_READ_TOKEN" }
+`,
+  'apps/web/release.plan.yaml': `${shopPlan}  - { id: mode, adapter: vercel, op: env, environments: [production], values: { MODE: live } }\n`,
+  'infra/release.plan.yaml': `version: 1
+changes:
+  - { id: dns, adapter: terraform, op: root, environments: [production], path: infra/dns }
+`,
+};

@@ -13,6 +13,7 @@ import { wrapLines } from '../../../shared/render/text/wrap.ts';
 import type { CommandResult, Screen } from '../../queries/result.ts';
 import { declareState } from '../checkout/project/declare-state.ts';
 import { repositoryRoot } from '../checkout/project/project-folder.ts';
+import { mergePreviewVerb } from '../ci/workflow-names.ts';
 import type { Context } from '../model/context.ts';
 import type { Input } from '../model/input.ts';
 import { sourceIfUnedited, withChecksum } from './ci/checksum.ts';
@@ -29,6 +30,9 @@ import { createPlanFile } from './create-files.ts';
 type WorkflowInput = Input<'ci', 'ciSource' | 'adopt' | 'dryRun'>;
 
 const pluginsNote = 'Set LOCKKEEPER_PLUGINS for every job, and install the plugins’ packages before Lockkeeper runs.';
+
+const olderSourceNote =
+  'The jobs keep the Lockkeeper that they pin. If it is older than this one, it may refuse `plan_on_pull_request: ci` in every job: update it with --ci-source.';
 
 interface CiFile {
   /** From the working directory. */
@@ -69,9 +73,11 @@ export async function createWorkflow(
   const inUse = own.action === 'kept' ? (current ?? '') : text;
   const state = input.dryRun ? { notes: [] } : await declareFor(inUse, { cwd, environment: environment ?? {} });
 
+  const gainsMergePreview = pipeline.mergePreviews.length > 0 && current?.includes(mergePreviewVerb) === false;
   const notes = [
     ...(own.action === 'kept' ? [keptNote(own.path, current ?? '', text, host, pipeline)] : []),
     ...(current === undefined ? [] : (host.updateNotes?.(current, pipeline) ?? [])),
+    ...(gainsMergePreview && input.ciSource === undefined ? [olderSourceNote] : []),
     ...(main?.notes ?? []),
     ...state.notes,
     ...pipeline.notes,

@@ -1,5 +1,6 @@
 /** Shows what the workflow lacks at GitHub, and creates it. Deletes nothing. */
 
+import type { Step } from '../../../shared/errors/advice.ts';
 import { usageError } from '../../../shared/errors/error.ts';
 import type { PasswordTimes } from '../../../shared/platform/postgres/roles/logins.ts';
 import type { DatabaseRole } from '../../../shared/table/side.ts';
@@ -20,7 +21,7 @@ import {
   type Settings,
   stateSecrets,
 } from '../github-settings/settings.ts';
-import { type NeededEnvironment, readWorkflowNeeds } from '../github-settings/workflow-needs.ts';
+import { type NeededEnvironment, readWorkflowNeeds, tokenOwner } from '../github-settings/workflow-needs.ts';
 import type { Context } from '../model/context.ts';
 import { confirm, type Prompt } from '../output/prompt.ts';
 import { addSoakTimer, protectEnvironment, protectionRows, soakTimerRows } from './github-protection.ts';
@@ -94,7 +95,7 @@ export async function setUpGithub(setup: GithubSetup): Promise<Finding[] | undef
 }
 
 const isToken = (name: string): boolean => !stateSecrets.includes(name);
-const tokenKey = ({ environment }: NeededEnvironment, name: string): string => `${environment}/${name}`;
+const tokenKey = (need: NeededEnvironment, name: string): string => `${tokenOwner(need)}/${name}`;
 
 function secretsToSet({ state, supplied, replace, renewed, prompt }: GithubSetup, found: FoundEnvironment): string[] {
   if (found.role === 'production' && found.limit.kind === 'too-wide') return [];
@@ -144,13 +145,10 @@ async function upload(api: SettingsApi, found: FoundEnvironment, name: string, v
 }
 
 /** The shell's own variable is never taken: it may be a personal token, and pull requests can read what previews get. */
-async function askForToken(
-  { prompt, context }: GithubSetup,
-  { environment }: FoundEnvironment,
-  name: string,
-): Promise<string> {
+async function askForToken({ prompt, context }: GithubSetup, found: FoundEnvironment, name: string): Promise<string> {
   for (const requirement of tokenRequirements([name])) context.reporter.note(requirement);
-  const value = (await prompt?.(`${name} for ${environment} (hidden; Enter skips it): `, { hidden: true })) ?? '';
+  if (found.role === 'review') context.reporter.note(`Every pull request can read ${name}. Give one that only reads.`);
+  const value = (await prompt?.(`${name} for ${tokenOwner(found)} (hidden; Enter skips it): `, { hidden: true })) ?? '';
   context.redactor.register(value, name);
   return value;
 }
@@ -166,6 +164,14 @@ function isOutdated(
   return created || (!secret.endsWith('_KEY') && setAt < (passwordTimes[role] ?? 0));
 }
 
+function newSecretStep({ hasReviewRole }: GithubSetup, role: DatabaseRole): Step {
+  if (role !== 'review') return missingKeyStep(role);
+  return {
+    verb: 'state-init',
+    flags: { github: true, ...(hasReviewRole ? { 'new-password': role } : { 'review-role': true }) },
+  };
+}
+
 function unsentState(setup: GithubSetup, found: FoundEnvironment): Finding[] {
   const { state, supplied, renewed, replace } = setup;
   const { name, role, stored } = found;
@@ -176,7 +182,7 @@ function unsentState(setup: GithubSetup, found: FoundEnvironment): Finding[] {
   // Replacing a token does not need the roles' files, which the user was told to delete.
   const needsPassword = renewed.includes(role) || (replace && supplied.size === 0);
   if (unknown.some((secret) => !stored.includes(secret)) || (lacksPassword && needsPassword))
-    return [failure(check, `no working secret of the ${role} role was found for ${name}`, missingKeyStep(role))];
+    return [failure(check, `no working secret of the ${role} role was found for ${name}`, newSecretStep(setup, role))];
   const sent = secretsToSet(setup, found);
   if (names.some((secret) => !sent.includes(secret) && isOutdated(setup, found, secret)))
     return [

@@ -4,7 +4,13 @@ import { cpSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
-import { initCi, monorepo, shopPlan, withLastCheck } from '../../../functions/cli/init/create-workflow.fixture.ts';
+import {
+  initCi,
+  monorepo,
+  shopPlan,
+  withLastCheck,
+  withMergePreviews,
+} from '../../../functions/cli/init/create-workflow.fixture.ts';
 import { fences, root } from '../../repository/docs/fences.ts';
 import { isInstalled } from '../../support/installed-tools.ts';
 import { type Files, scratchFolder, writeFiles } from '../../support/tools/git/repository.ts';
@@ -19,6 +25,10 @@ const projects: Readonly<Record<string, Files>> = {
   'a new project': {},
   'a monorepo with stacks': monorepo,
   'a soak with a last check': withLastCheck,
+  'merge previews': withMergePreviews,
+  'only merge previews': withPolicy(
+    'events: { pull_request: [] }\nenvironments: { production: { plan_on_pull_request: ci } }',
+  ),
   'only previews': withPolicy('events: { push: [] }'),
   'only releases': withPolicy('events: { pull_request: [] }'),
   'awkward names': withPolicy(
@@ -60,8 +70,13 @@ describe.runIf(['actionlint', 'shellcheck', 'check-jsonschema'].every((name) => 
         const { '.lockkeeper': shared, ...jobs } = parse(readFileSync(String(paths.at(-1)), 'utf8'), {
           version: '1.1',
         });
-        for (const { script, needs = [], environment } of Object.values<GitlabJob>(jobs)) {
-          scripts[`${Object.keys(scripts).length}.sh`] = [...shared.before_script, ...script].join('\n');
+        for (const {
+          before_script = shared.before_script,
+          script,
+          needs = [],
+          environment,
+        } of Object.values<GitlabJob>(jobs)) {
+          scripts[`${Object.keys(scripts).length}.sh`] = [...before_script, ...script].join('\n');
           const named = [
             ...needs.map((need) => (typeof need === 'string' ? need : need.job)),
             environment.on_stop ?? [],
@@ -89,6 +104,7 @@ describe.runIf(['actionlint', 'shellcheck', 'check-jsonschema'].every((name) => 
 );
 
 interface GitlabJob {
+  readonly before_script?: readonly string[];
   readonly script: readonly string[];
   readonly needs?: readonly (string | { readonly job: string })[];
   readonly environment: { readonly on_stop?: string };

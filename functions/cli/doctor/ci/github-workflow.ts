@@ -5,9 +5,9 @@ import type { Step } from '../../../../shared/errors/advice.ts';
 import { adviceOf, LockkeeperError } from '../../../../shared/errors/error.ts';
 import { storeSettings } from '../../../../shared/secrets/reference.ts';
 import { isStateVariable } from '../../checkout/state-variables.ts';
-import { githubPath } from '../../ci/workflow-names.ts';
+import { githubPath, reviewName } from '../../ci/workflow-names.ts';
 import type { SettingsApi } from '../../github-settings/api.ts';
-import { type NeededEnvironment, workflowText } from '../../github-settings/workflow-needs.ts';
+import { type NeededEnvironment, tokenOwner, workflowText } from '../../github-settings/workflow-needs.ts';
 import { sourceIfUnedited, withChecksum } from '../../init/ci/checksum.ts';
 import { eventTypes, github } from '../../init/ci/github.ts';
 import { environmentsOf, type Pipeline, pipelineOf, variablesOf } from '../../init/ci/pipeline.ts';
@@ -83,9 +83,7 @@ async function checkFit(
   cwd: string,
 ): Promise<Finding[]> {
   const pipeline = pipelineOf(await readProject(cwd, undefined, {}));
-  const { previews, releases } = pipeline;
-  const pullRequestTypes = previews.length > 0 ? eventTypes(previews) : [];
-  const expected = { defaultBranch, hasReleases: releases.length > 0, pullRequestTypes };
+  const expected = { defaultBranch, hasReleases: pipeline.releases.length > 0, pullRequestTypes: eventTypes(pipeline) };
   return [checkWorkflowText(text, pipeline), ...triggerFindings(text, expected), ...checkPlans(needs, pipeline)];
 }
 
@@ -98,9 +96,10 @@ function checkPlans(needs: readonly NeededEnvironment[], pipeline: Pipeline): Fi
     to: 'update the workflow',
   };
   const optional = Object.values(storeSettings).flat();
-  return environmentsOf(pipeline).flatMap((stage) => {
+  const reviews = pipeline.mergePreviews.map((stage) => ({ ...stage, environment: reviewName(stage.environment) }));
+  return [...environmentsOf(pipeline), ...reviews].flatMap((stage) => {
     const { environment } = stage;
-    const jobs = needs.filter((need) => need.environment === environment);
+    const jobs = needs.filter((need) => tokenOwner(need) === environment);
     if (jobs.length === 0) return [warning('plans', `the workflow has no job for ${environment}`, remedy)];
     const given = [...optional, ...jobs.flatMap(({ secrets }) => secrets)];
     const missing = variablesOf(stage).filter((name) => !isStateVariable(name) && !given.includes(name.toUpperCase()));

@@ -3,7 +3,7 @@
 import { Scalar } from 'yaml';
 import { defaultPlanPath } from '../../../../shared/model/config/plan.ts';
 import { statePair } from '../../checkout/state-variables.ts';
-import { githubJobId } from '../../ci/workflow-names.ts';
+import { githubJobId, reviewName } from '../../ci/workflow-names.ts';
 import { script } from './job-text.ts';
 import type { Target, TargetPlan } from './pipeline.ts';
 import { installScript } from './programs.ts';
@@ -27,6 +27,7 @@ export const secretName = (variable: string): string => variable.replace(/^(?=GI
 export const ciEnvironment = ({ environment }: Target): string => `lockkeeper-${environment}`;
 export const planEnvironment = (target: Target): string =>
   `${ciEnvironment(target)}${target.isProtected ? '-plan' : ''}`;
+export const reviewEnvironment = ({ environment }: Target): string => `lockkeeper-${reviewName(environment)}`;
 
 export const jobId = (verb: string, { environment, plans }: Target, plan?: TargetPlan): string =>
   [githubJobId(verb, environment), ...(plan && plans.length > 1 ? [plan.name] : [])].join('-');
@@ -45,17 +46,26 @@ export function prepare({ programs }: Target, ref?: string): object[] {
   ];
 }
 
+export const secretsEnv = (variables: readonly string[]): object =>
+  Object.fromEntries(variables.map((name) => [name, expression(`secrets.${secretName(name)}`)]));
+
+/** The step accepts both forms of the state's secret. */
 export const lockkeeper = (action: string, variables: readonly string[], inputs: object): object => ({
   uses: action,
   with: inputs,
-  env: Object.fromEntries(
-    variables.toSpliced(1, 0, ...statePair).map((name) => [name, expression(`secrets.${secretName(name)}`)]),
-  ),
+  env: secretsEnv(variables.toSpliced(1, 0, ...statePair)),
 });
 
 export const selection = ({ environment }: Target, { path }: TargetPlan): object => ({
   environment,
   plan: path === defaultPlanPath ? undefined : path,
+});
+
+/** A plan that is valid for previews can be invalid in staging or production. A missing one fails the release too. */
+export const queueStep = (target: Target, plan: TargetPlan, action: string): object => ({
+  if: "github.event_name == 'merge_group'",
+  uses: action,
+  with: { command: 'validate', ...selection(target, plan) },
 });
 
 export const readChecks = ({ checks }: Target): object =>

@@ -5,6 +5,7 @@ import { policyPath } from '../../../../shared/policy/policy.ts';
 import { githubPath } from '../../ci/workflow-names.ts';
 import { byHand } from '../../github-settings/settings.ts';
 import { commandInputs, commandJobs } from './github-commands.ts';
+import { mergePreviewJob } from './github-merge-preview.ts';
 import { choosesRollback, hasRollbackOption, rollbackInputs, rollbackJob } from './github-rollback.ts';
 import { movedTimerNotes, soakJobs, timerSteps } from './github-soak.ts';
 import {
@@ -17,8 +18,10 @@ import {
   planEnvironment,
   planningTime,
   prepare,
+  queueStep,
   readChecks,
   releaseOutputs,
+  reviewEnvironment,
   runner,
   secretName,
   selection,
@@ -68,15 +71,8 @@ const hasFile = ({ path }: TargetPlan): string => `hashFiles(${literal(path.repl
 
 const hasWork = (plan: TargetPlan): string => `steps.pull.outputs.command == 'destroy' || ${hasFile(plan)}`;
 
-/** A plan that is valid for previews can be invalid in staging or production. A missing one fails the release too. */
 const queueSteps = (releases: readonly Target[], action: string): object[] =>
-  releases.flatMap((target) =>
-    target.plans.map((plan) => ({
-      if: "github.event_name == 'merge_group'",
-      uses: action,
-      with: { command: 'validate', ...selection(target, plan) },
-    })),
-  );
+  releases.flatMap((target) => target.plans.map((plan) => queueStep(target, plan, action)));
 
 function previewJob(target: Target, releases: readonly Target[], action: string): Entry {
   const sha = expression('steps.pull.outputs.sha');
@@ -229,8 +225,10 @@ function scheduledJob(
   };
 }
 
-export const eventTypes = (previews: readonly Target[]): string[] => [
-  ...['opened', 'synchronize', 'reopened', 'closed'],
+/** Empty if no job runs for a pull request. */
+export const eventTypes = ({ previews, mergePreviews }: Pipeline): string[] => [
+  ...(previews.length + mergePreviews.length > 0 ? ['opened', 'synchronize', 'reopened'] : []),
+  ...(previews.length > 0 ? ['closed'] : []),
   ...(previews.some(({ limits }) => limits?.label) ? ['labeled', 'unlabeled'] : []),
   ...(previews.some(({ limits }) => limits?.drafts === false) ? ['ready_for_review', 'converted_to_draft'] : []),
 ];
@@ -248,10 +246,12 @@ function refuseOwnJobs({ previews, releases }: Pipeline, jobs: readonly Entry[])
 }
 
 function text(pipeline: Pipeline, action: string): string {
-  const { previews, releases, defaultBranch } = pipeline;
+  const { previews, mergePreviews, releases, defaultBranch } = pipeline;
+  const types = eventTypes(pipeline);
   const expiry = 'Removes idle previews, and those whose close started no job, as with a merge conflict.';
   const jobs = [
     ...previews.map((target) => previewJob(target, releases, action)),
+    ...mergePreviews.flatMap((target) => target.plans.map((plan) => mergePreviewJob(target, plan, action))),
     ...releases.flatMap((target) => target.plans.flatMap((plan) => releaseJobs(target, plan, pipeline, action))),
     ...previews.map((target) => scheduledJob(releases, target, ['clean-up'], expiry, action)),
     ...releases.map((target) =>
@@ -265,9 +265,7 @@ function text(pipeline: Pipeline, action: string): string {
     ...header('`lockkeeper init --ci github`'),
     'name: Lockkeeper',
     'on:',
-    ...(previews.length > 0
-      ? ['  pull_request:', `    types: [${eventTypes(previews).join(', ')}]`, '  merge_group:']
-      : []),
+    ...(types.length > 0 ? ['  pull_request:', `    types: [${types.join(', ')}]`, '  merge_group:'] : []),
     ...(releases.length > 0 ? ['  push:', `    branches: [${literal(defaultBranch.replace(/[+!]/g, '\\$&'))}]`] : []),
     '  schedule:',
     "    - cron: '23 4 * * *'",
@@ -281,9 +279,9 @@ function text(pipeline: Pipeline, action: string): string {
 }
 
 /** Every job names an environment: a repository's secret would stand in for one that production lacks. */
-function secretGroups({ previews, releases, defaultBranch }: Pipeline): SecretGroup[] {
+function secretGroups({ previews, mergePreviews, releases, defaultBranch }: Pipeline): SecretGroup[] {
   const targets = Map.groupBy([...previews, ...releases], ciEnvironment);
-  return [...targets].flatMap(([environment, group]): SecretGroup[] => {
+  const groups = [...targets].flatMap(([environment, group]): SecretGroup[] => {
     const [target] = group as [Target];
     const secrets = variablesOf(...group).map(secretName);
     const protection = previews.includes(target) ? '' : `only for ${defaultBranch}`;
@@ -293,6 +291,15 @@ function secretGroups({ previews, releases, defaultBranch }: Pipeline): SecretGr
       { environment, role: 'production', protection: `${protection}, with required reviewers`, secrets },
     ];
   });
+  const reviews = mergePreviews.map(
+    (target): SecretGroup => ({
+      environment: reviewEnvironment(target),
+      role: 'review',
+      protection: 'only read-only credentials',
+      secrets: variablesOf(target).map(secretName),
+    }),
+  );
+  return [...groups, ...reviews];
 }
 
 function otherSteps(pipeline: Pipeline): string[] {

@@ -4,7 +4,7 @@ import { defaultPlanPath } from '../../../../shared/model/config/plan.ts';
 import { policyPath } from '../../../../shared/policy/policy.ts';
 import { shellQuote } from '../../../../shared/text/shell-quote.ts';
 import type { Runtime } from '../../ci/runtimes.ts';
-import { commandVariable, gitlabJobId, gitlabPath } from '../../ci/workflow-names.ts';
+import { commandVariable, gitlabJobId, gitlabPath, mergePreviewVerb, reviewName } from '../../ci/workflow-names.ts';
 import type { Host, SecretGroup } from './host.ts';
 import { type Entry, entryRows, header, script } from './job-text.ts';
 import {
@@ -32,6 +32,8 @@ const onSchedule = `${onDefaultBranch} && $CI_PIPELINE_SOURCE == "schedule"`;
 
 /** All jobs of a target deploy below one name, so that one scope gives them its variables. */
 const ciEnvironment = ({ environment }: Target, name: string): string => `lockkeeper-${environment}/${name}`;
+const reviewEnvironment = ({ environment }: Target, name: string): string =>
+  `lockkeeper-${reviewName(environment)}/${name}`;
 
 const jobId = (verb: string, { environment, plans }: Target, plan?: TargetPlan): string =>
   [gitlabJobId(verb, environment), ...(plan && plans.length > 1 ? [plan.name] : [])].join(':');
@@ -57,6 +59,12 @@ const runAll = (commands: readonly string[]): string[] =>
     ? [...commands]
     : [script(['status=0', ...commands.map((command) => `${command} || status=$?`), 'exit "$status"'])];
 
+const installLockkeeper = [
+  'prefix=$(mktemp -d)',
+  'npm install --prefix "$prefix" --no-audit --no-fund "$LOCKKEEPER_PACKAGE"',
+  'export PATH="$prefix/node_modules/.bin:$PATH"',
+];
+
 const template = (source: string, stage: string): Entry => ({
   id: '.lockkeeper',
   comment: [
@@ -71,9 +79,7 @@ const template = (source: string, stage: string): Entry => ({
     before_script: [
       // Without it, a run would keep its state on the runner, and lose it.
       `test -n "\${LOCKKEEPER_STATE_URL:-\${LOCKKEEPER_STATE:?is not set for $CI_ENVIRONMENT_NAME. See the top of ${gitlabPath}}}"`,
-      'prefix=$(mktemp -d)',
-      'npm install --prefix "$prefix" --no-audit --no-fund "$LOCKKEEPER_PACKAGE"',
-      'export PATH="$prefix/node_modules/.bin:$PATH"',
+      ...installLockkeeper,
     ],
   },
 });
@@ -138,6 +144,31 @@ function previewJobs(target: Target, releases: readonly Target[]): Entry[] {
       },
     ),
   ];
+}
+
+/** It stays in a merge train's pipeline, which may have no other job. */
+function mergePreviewJob(target: Target, plan: TargetPlan): Entry {
+  const command = `lockkeeper tools merge-preview ${selection(target, plan)} --comment`;
+  return job(
+    jobId(mergePreviewVerb, target, plan),
+    [
+      `Plans what the merge would change in ${target.environment}. Every merge request can read this job's variables,`,
+      'so they must be read-only. In a merge train, it only validates.',
+    ],
+    {
+      rules: [{ if: onMergeRequest }],
+      needs: [],
+      environment: { name: reviewEnvironment(target, 'plan'), action: 'prepare' },
+      // The command checks for the state's secret itself, so that the note says if it is missing.
+      before_script: installLockkeeper,
+      script: [
+        `if [ "\${CI_MERGE_REQUEST_EVENT_TYPE:-}" = merge_train ]; then lockkeeper validate ${selection(target, plan)}; exit; fi`,
+        `${command} --announce`,
+        ...installTools(target),
+        command,
+      ],
+    },
+  );
 }
 
 /** Runs a command that asks for approval, and passes its digest on. */
@@ -300,12 +331,13 @@ function scheduledJob(verb: string, target: Target, comment: string, commands: r
 }
 
 function text(pipeline: Pipeline, source: string, stageName: string): string {
-  const { previews, releases } = pipeline;
+  const { previews, mergePreviews, releases } = pipeline;
   const expiry = 'Removes idle previews, and those whose stop job never ran.';
   const drift = ['drift --all-plans --fail-on-drift --text', 'env clean-up'];
   const entries = [
     template(source, stageName),
     ...previews.flatMap((target) => previewJobs(target, releases)),
+    ...mergePreviews.flatMap((target) => target.plans.map((plan) => mergePreviewJob(target, plan))),
     ...releases.flatMap((target) => target.plans.flatMap((plan) => releaseJobs(target, plan, pipeline))),
     ...releases.flatMap((target) => target.plans.flatMap((plan) => rollbackJobs(target, plan))),
     ...previews.map((target) => scheduledJob('clean-up', target, expiry, ['env clean-up --comment'])),
@@ -318,9 +350,9 @@ function text(pipeline: Pipeline, source: string, stageName: string): string {
   return script([...rows, ...entries.flatMap((entry) => ['', ...entryRows(entry)])]);
 }
 
-function secretGroups({ previews, releases }: Pipeline): SecretGroup[] {
+function secretGroups({ previews, mergePreviews, releases }: Pipeline): SecretGroup[] {
   const targets = Map.groupBy([...previews, ...releases], (target) => ciEnvironment(target, '*'));
-  return [...targets].map(([environment, group]) => {
+  const groups = [...targets].map(([environment, group]): SecretGroup => {
     const isPreview = group.some((target) => previews.includes(target));
     return {
       environment,
@@ -332,18 +364,30 @@ function secretGroups({ previews, releases }: Pipeline): SecretGroup[] {
       ],
     };
   });
+  const reviews = mergePreviews.map(
+    (target): SecretGroup => ({
+      environment: reviewEnvironment(target, '*'),
+      role: 'review',
+      protection: 'not protected, so only read-only credentials',
+      secrets: [...variablesOf(target), token],
+    }),
+  );
+  return [...groups, ...reviews];
 }
 
-function otherSteps({ previews, releases, defaultBranch }: Pipeline): string[] {
+function otherSteps({ previews, mergePreviews, releases, defaultBranch }: Pipeline): string[] {
   const approved = releases.filter(({ isProtected }) => isProtected).map((target) => ciEnvironment(target, 'release'));
   const protect =
     `Protect the branch ${defaultBranch}. Whoever may merge to it can approve, unless you also protect ` +
     `the environment ${approved.join(' and ')}.`;
   return [
-    ...(previews.length > 0
+    ...(previews.length + mergePreviews.length > 0
       ? [
           `For ${token}, give a service account the Reporter role and a token with the api scope. A project access token also works, but needs Premium on GitLab.com. Never use a person's token: every merge request can read it.`,
         ]
+      : []),
+    ...(previews.length > 0 && mergePreviews.length > 0
+      ? [`Use one account's ${token} in every scope, so that all jobs edit one note.`]
       : []),
     ...(releases.some(({ checks }) => checks.length > 0)
       ? [`For \`wait_for\`, releases need ${token} with the read_api scope. Put the awaited jobs in an earlier stage.`]

@@ -1,3 +1,4 @@
+import type { DatabaseRole } from '../../../../shared/table/side.ts';
 import type { Pipeline } from './pipeline.ts';
 import type { Source } from './source.ts';
 
@@ -5,7 +6,7 @@ import type { Source } from './source.ts';
 export interface SecretGroup {
   /** A CI environment, or a pattern of them. */
   readonly environment: string;
-  readonly role: 'preview' | 'production';
+  readonly role: DatabaseRole;
   /** How to restrict it, as words that follow its name. */
   readonly protection: string;
   readonly secrets: readonly string[];

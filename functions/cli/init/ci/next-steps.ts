@@ -4,6 +4,7 @@ import { say } from '../../../../shared/advice/sentences.ts';
 import { orUndefined } from '../../../../shared/errors/error.ts';
 import { listed } from '../../../../shared/text/quoted.ts';
 import { statePair } from '../../checkout/state-variables.ts';
+import { reviewName } from '../../ci/workflow-names.ts';
 import type { Host, SecretGroup } from './host.ts';
 import type { Pipeline } from './pipeline.ts';
 
@@ -34,11 +35,11 @@ export function remainingSteps(
   return steps.map((rows) => rows.join('\n   '));
 }
 
-/** Names the state's secret as the `.env` files of `state init` do. Every generated workflow reads that form. */
-export const withStatePair = (group: SecretGroup): SecretGroup => ({
-  ...group,
-  secrets: group.secrets.flatMap((name) => (name === 'LOCKKEEPER_STATE' ? statePair : name)),
-});
+/** Names the state's secret as the `.env` files of `state init` do. Every generated workflow reads that form, which the review role lacks. */
+export const withStatePair = (group: SecretGroup): SecretGroup =>
+  group.role === 'review'
+    ? group
+    : { ...group, secrets: group.secrets.flatMap((name) => (name === 'LOCKKEEPER_STATE' ? statePair : name)) };
 
 const groupRow = ({ environment, role, protection, secrets }: SecretGroup): string =>
   `- ${environment} (${[`${role} role`, protection].filter(Boolean).join('; ')}): ${secrets.join(', ')}`;
@@ -56,9 +57,11 @@ export function keptNote(path: string, text: string, generated: string, host: Ho
     ...stages.flatMap(({ plans }) => (plans.length > 1 ? plans.map(({ name }) => name) : [])),
   ];
   // An environment has jobs of its own, so no other job lacks it.
-  const missing = [...new Set([...needed, ...stages.map(({ environment }) => environment)])].filter(
-    (name) => !wordsOf(text).has(name),
-  );
+  const environments = [
+    ...stages.map(({ environment }) => environment),
+    ...pipeline.mergePreviews.map(({ environment }) => `lockkeeper-${reviewName(environment)}`),
+  ];
+  const missing = [...new Set([...needed, ...environments])].filter((name) => !wordsOf(text).has(name));
   const elsewhere = [...new Set(needed)].filter((name) => !missing.includes(name));
   const parts = partsOf(text);
   const gaps = [...partsOf(generated)].flatMap(([id, words]) => {

@@ -18,7 +18,7 @@ import { soakIn } from '../../../../shared/policy/promotion.ts';
 import { placeholderRelease } from '../../checkout/release.ts';
 import { stateVariable } from '../../checkout/state-variables.ts';
 import { type Runtime, runtimesOf } from '../../ci/runtimes.ts';
-import { accessOf } from './access.ts';
+import { accessOf, readAccessOf } from './access.ts';
 import { type PinnedProgram, programsOf } from './programs.ts';
 
 export type ReadPlan = PolicyPlan & { readonly plan: Plan };
@@ -55,6 +55,8 @@ export interface Target {
 export interface Pipeline {
   readonly defaultBranch: string;
   readonly previews: readonly Target[];
+  /** The protected releases that a pull request plans. Their variables are the read-only ones. */
+  readonly mergePreviews: readonly Target[];
   readonly releases: readonly Target[];
   readonly notes: readonly string[];
 }
@@ -100,15 +102,19 @@ export function pipelineOf(project: Project): Pipeline {
   // mutation-point: init.ci-protected-preview
   const previews = onPullRequest.filter((target) => !target.isProtected);
   const releases = targetsOf(project, 'push');
+  const mergePreviews = releases
+    .filter((target) => target.isProtected && environmentPolicy(project.policy, target.environment).plansInCi)
+    .map((target) => mergePreviewOf(project, target));
   const notes = [
     ...project.notes,
     ...onPullRequest.filter((target) => !previews.includes(target)).map(protectedPreviewNote),
-    ...[...previews, ...releases].flatMap((target) => target.notes),
+    ...[...previews, ...releases, ...mergePreviews].flatMap((target) => target.notes),
+    ...unusedOptIns(project.policy, mergePreviews),
     ...previews.flatMap((target) => exposedReceivers(project.policy, target)),
     ...releases.flatMap((target) => untrustedUpstream(project.policy, target)),
   ];
   const { defaultBranch } = project;
-  return { defaultBranch, previews, releases, notes: [...new Set(notes)] };
+  return { defaultBranch, previews, mergePreviews, releases, notes: [...new Set(notes)] };
 }
 
 function targetsOf(project: Project, event: keyof PlanEvents): Target[] {
@@ -127,7 +133,7 @@ function targetsOf(project: Project, event: keyof PlanEvents): Target[] {
 function targetOf({ root, policy }: Project, environment: string, plans: readonly ReadPlan[]): Target {
   const settings = environmentPolicy(policy, environment);
   const active = plans.map(({ name, path, plan }) => {
-    const lines: readonly ActiveLine[] = activateLines(plan, placeholderRelease(environment, {}), registry);
+    const lines = linesIn(plan, environment);
     const rehearsals = plannedRehearsals({ registry }, policy, { ...plan, environment, lines });
     const users = [...lines, ...rehearsals.flatMap(({ accounts }) => accounts)];
     const access = accessOf(environment, users, settings, notifySecrets(policy, environment));
@@ -156,6 +162,31 @@ function targetOf({ root, policy }: Project, environment: string, plans: readonl
     notes: [...active.flatMap(({ access }) => access.notes), ...notes],
   };
 }
+
+const linesIn = (plan: Plan, environment: string): readonly ActiveLine[] =>
+  activateLines(plan, placeholderRelease(environment, {}), registry);
+
+function mergePreviewOf({ policy, plans }: Project, release: Target): Target {
+  const { environment } = release;
+  const settings = environmentPolicy(policy, environment);
+  const active = plans
+    .filter(({ name }) => release.plans.some((one) => one.name === name))
+    .map(({ name, path, plan }) => ({
+      name,
+      path,
+      access: readAccessOf(environment, linesIn(plan, environment), settings),
+    }));
+  return {
+    ...release,
+    plans: active.map(({ access, ...plan }) => ({ ...plan, variables: [stateVariable, ...access.variables] })),
+    notes: active.flatMap(({ access }) => access.notes),
+  };
+}
+
+const unusedOptIns = ({ environments }: Policy, mergePreviews: readonly Target[]): string[] =>
+  Object.entries(environments)
+    .filter(([name, { plansInCi }]) => plansInCi && !mergePreviews.some(({ environment }) => environment === name))
+    .map(([name]) => `${name} gets no merge preview: only a protected environment that a push releases can have one.`);
 
 /** Each rehearsal may use its command's whole time limit, one after the other. An hour is left for the rest. */
 const planningMinutes = (rehearsals: number, { commands }: EnvironmentPolicy): number | undefined =>
