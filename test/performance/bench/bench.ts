@@ -3,9 +3,8 @@ import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import type { CliOptions } from './cli/wall-time.ts';
-import { againstRecord } from './cost/cost.ts';
-import { writeRecord } from './cost/write-record.ts';
 import { chosenParts, parts } from './parts.ts';
+import { writeRecord } from './record/write-record.ts';
 import { type Row, tableOf } from './row.ts';
 import { recordSizes, withBundles } from './webhook/bundle-size.ts';
 
@@ -14,11 +13,11 @@ const usage = `usage: npm run bench -- [--check] [--json] [--record] [--write] [
 Measures the CLI's wall time and memory, and what a line costs on AWS.
   --check     measures only counts and simulated time, and exits 1 when one misses its budget
   --only      one part, or several
-  --checkout  measures the CLI of another checkout, in the parts aws, terragrunt, helm, terraform, start-up, scale and postgres
+  --checkout  measures the CLI of another checkout, in the parts that run the CLI
   --runs      runs per measurement, in the same parts
   --json      as JSON
   --record    records the bundle sizes that --check compares against
-  --write     regenerates docs/contributing/bench; with --only, keeps the results of the other parts`;
+  --write     records each measured part with its date and machine, and regenerates docs/contributing/bench`;
 
 interface Options extends CliOptions {
   readonly check: boolean;
@@ -77,16 +76,11 @@ async function measure({ check, json, write, only, ...cli }: Options): Promise<v
     const began = performance.now();
     const measured = await part.measure(cli);
     rows.push(...measured);
+    if (write) await writeRecord({ name, runs: cli.runs, rows: measured });
     failed ||= part.gates && measured.some((row) => !row.ok);
     process.stderr.write(`${name}: ${((performance.now() - began) / 1000).toFixed(1)} s\n`);
   }
   const missed = rows.filter((row) => !row.ok);
-  // When recording, skip the comparison with the previous record.
-  if (write)
-    await writeRecord(
-      rows.filter(({ what }) => !what.endsWith(againstRecord)),
-      only,
-    );
   print(json ? `${JSON.stringify({ ok: missed.length === 0, rows }, null, 2)}\n` : tableOf(rows));
   if (missed.length > 0)
     process.stderr.write(`${missed.length} of ${rows.length} budgets missed:\n${missed.map(asLine).join('\n')}\n`);

@@ -7,20 +7,17 @@ test('--check skips the parts that measure wall-clock time or have no budget', (
   const skipped = names([], false).filter((name) => !names([], true).includes(name));
   expect(skipped).toEqual([
     'aws',
+    'pull-request',
+    'memory',
     'terragrunt',
     'helm',
+    'five-lines',
     'terraform',
-    'start-up',
     'scale',
     'postgres',
     'schema',
     'wide',
-    'plan-file',
     'redaction',
-    'webhook-start',
-    'side-by-side',
-    'imports',
-    'story',
   ]);
 });
 

@@ -1,5 +1,4 @@
 import { execFile } from 'node:child_process';
-import { cpus } from 'node:os';
 import { promisify } from 'node:util';
 import { capChanges } from '../../../functions/tool-job/command/schema/cap.ts';
 import { compareCatalogs } from '../../../functions/tool-job/command/schema/compare.ts';
@@ -49,7 +48,7 @@ async function measure(name: string, url: string, used: number): Promise<Row> {
     ours.push(first + second);
     dumps.push((await timed(() => promisify(execFile)('pg_dump', ['--schema-only', url], { maxBuffer: 2 ** 26 })))[1]);
   }
-  const details = [`Processor: ${cpus()[0]?.model.trim()}`, `One pg_dump: ${median(dumps).toFixed(0)} ms`];
+  const details = [`One pg_dump: ${median(dumps).toFixed(0)} ms`];
   return atMost(`schema difference: ${name}`, 1000, { value: median(ours), unit: ' ms', details, sound });
 }
 

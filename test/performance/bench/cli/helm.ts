@@ -6,7 +6,7 @@ import { median } from '../median.ts';
 import { atMost, type Row } from '../row.ts';
 import { timeProcess } from './process.ts';
 import type { CliOptions } from './wall-time.ts';
-import { applyWithLockkeeper, commitFiles, lockkeeperIn, withProject } from './workloads.ts';
+import { commitFiles, lockkeeperIn, warmUp, withProject } from './workloads.ts';
 
 type Side = 'Lockkeeper' | 'Helm';
 
@@ -44,8 +44,7 @@ export async function againstHelm({ checkout, runs = 3 }: CliOptions): Promise<R
     return [];
   }
   const cluster = await testCluster();
-  // The first command may build the CLI.
-  await applyWithLockkeeper(checkout, 1);
+  await warmUp(checkout);
   const timed: Record<Side, number[][]> = { Lockkeeper: [], Helm: [] };
   for (let run = 0; run < runs; run += 1)
     for (const side of sides) timed[side].push(await playSteps(side, cluster, checkout));

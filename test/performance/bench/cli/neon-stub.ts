@@ -22,13 +22,12 @@ const endpointsOf = (branch: string): object[] => [
 ];
 
 /**
- * Just enough of Neon's API to create branches. Looking up a line's branch and creating it each take `latencyMs`; other requests take
- * `otherMs`. The provider simulator would add Neon's project lock and its own CPU time to the measurement.
+ * Just enough of Neon's API to create branches. Looking up a line's branch and creating it each take `latencyMs`; other requests are
+ * answered at once. The provider simulator would add Neon's project lock and its own CPU time to the measurement.
  */
-export async function startNeonStub(otherMs = 0): Promise<NeonStub> {
+export async function startNeonStub(): Promise<NeonStub> {
   const branches = new Map<string, { id: string; name: string }>([[main.name, main]]);
   let created = 0;
-  const other = (body: object): object => (otherMs > 0 ? setTimeout(otherMs, body) : body);
 
   async function create(request: IncomingMessage): Promise<object> {
     const { name } = ((await json(request)) as { branch: { name: string } }).branch;
@@ -50,7 +49,7 @@ export async function startNeonStub(otherMs = 0): Promise<NeonStub> {
 
   function list(search: string | null): object {
     const body = { branches: search === null ? [...branches.values()] : [branches.get(search)].filter(Boolean) };
-    return search === main.name ? other(body) : setTimeout(latencyMs, body);
+    return search === main.name ? body : setTimeout(latencyMs, body);
   }
 
   function respond(request: IncomingMessage): object {
@@ -59,14 +58,14 @@ export async function startNeonStub(otherMs = 0): Promise<NeonStub> {
       return request.method === 'POST' ? create(request) : list(searchParams.get('search'));
     const id = searchParams.get('branch_id') ?? pathname.split('/')[4] ?? '';
     // One body serves all other routes, because clients ignore the fields they do not need.
-    return other({
+    return {
       branch: branches.get(id.slice('br-'.length)),
       databases,
       endpoints: endpointsOf(id),
       operations: [],
       uri: uriOf(id),
       password: passwordOf(id),
-    });
+    };
   }
 
   const { url, close } = await listenOnLoopback(

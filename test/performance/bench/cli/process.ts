@@ -74,7 +74,13 @@ function treeMegabytes(top: number): number {
   return weigh(String(top));
 }
 
-/** Alternates two measurements, so that a change in the machine's load affects both. Returns the median time and highest memory of each. */
+/** The median time and the highest memory of several runs. */
+export const summarize = (runs: readonly Usage[]): Usage => ({
+  seconds: median(runs.map(({ seconds }) => seconds)),
+  megabytes: Math.max(...runs.map(({ megabytes }) => megabytes)),
+});
+
+/** Alternates two measurements, so that a change in the machine's load affects both. */
 export async function alternate(
   runs: number,
   first: () => Promise<Usage>,
@@ -82,9 +88,5 @@ export async function alternate(
 ): Promise<[Usage, Usage]> {
   const pairs: [Usage, Usage][] = [];
   while (pairs.length < runs) pairs.push([await first(), await second()]);
-  const summarize = (side: 0 | 1): Usage => ({
-    seconds: median(pairs.map((pair) => pair[side].seconds)),
-    megabytes: Math.max(...pairs.map((pair) => pair[side].megabytes)),
-  });
-  return [summarize(0), summarize(1)];
+  return [summarize(pairs.map(([one]) => one)), summarize(pairs.map(([, other]) => other))];
 }

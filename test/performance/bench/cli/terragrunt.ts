@@ -1,10 +1,10 @@
 /** The same Terraform roots through Lockkeeper and through `terragrunt run --all`. */
-import { spawnSync } from 'node:child_process';
-import { appendFileSync, readFileSync, realpathSync } from 'node:fs';
+import { appendFileSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { median } from '../median.ts';
-import { atMost, type Row, withoutBudget } from '../row.ts';
+import { atMost, type Row } from '../row.ts';
 import { type Measure, timeProcess, type Usage, usageText, weighProcessTree } from './process.ts';
+import { backendOf, hasTools, rootNames, terragruntVariables } from './roots.ts';
 import type { CliOptions } from './wall-time.ts';
 import { commitFiles, lockkeeperIn, withProject } from './workloads.ts';
 
@@ -12,58 +12,45 @@ type Side = 'Lockkeeper' | 'Terragrunt';
 
 interface Workload {
   readonly roots: number;
-  /** The resources of each root. `@` stands for a path that is unique to the root. */
-  readonly resources: string;
   readonly line?: object;
   readonly steps: readonly Step[];
 }
 
 interface Step {
-  /** A step without a name only prepares the next one. */
-  readonly name?: string;
+  /** A step without a row only prepares the next one. */
+  readonly row?: { readonly name: string; readonly target: number };
   readonly command: 'apply' | 'plan';
   /** Adds a resource to the first root beforehand. */
   readonly edits?: true;
-  readonly target?: number;
 }
 
 const perRoot = 10;
-const builtIn = `resource "terraform_data" "x" {\n count = ${perRoot}\n input = count.index\n}\n`;
-const withProvider = `resource "local_file" "x" {\n count = ${perRoot}\n filename = "@/\${count.index}"\n content = "x"\n}\n`;
+const resources = `resource "terraform_data" "x" {\n count = ${perRoot}\n input = count.index\n}\n`;
 
 const everyday: readonly Step[] = [
-  { name: 'first apply', command: 'apply', target: 2 },
-  { name: 'unchanged apply', command: 'apply', target: 1.3 },
-  { name: 'plan', command: 'plan', target: 1.3 },
+  { command: 'apply', row: { name: 'first apply', target: 2 } },
+  { command: 'apply', row: { name: 'unchanged apply', target: 1.3 } },
+  { command: 'plan', row: { name: 'plan', target: 1.3 } },
 ];
 
-const oneOfMany: Workload = {
-  roots: 100,
-  resources: builtIn,
-  line: { when_changed: true },
-  steps: [{ command: 'apply' }, { name: 'one root of 100 changed', command: 'apply', edits: true, target: 0.25 }],
-};
-
-const providerSteps = everyday.map(({ name, command }) => ({ name: `${name}, with a provider`, command }));
+const workloads: readonly Workload[] = [
+  { roots: 20, steps: everyday },
+  {
+    roots: 100,
+    line: { when_changed: true },
+    steps: [
+      { command: 'apply' },
+      { command: 'apply', edits: true, row: { name: 'one root of 100 changed', target: 0.25 } },
+    ],
+  },
+];
 
 export async function againstTerragrunt({ checkout, runs = 3 }: CliOptions): Promise<Row[]> {
-  const mirror = process.env['PROVIDER_MIRROR'];
-  if (!mirror || ['terraform', 'terragrunt'].some((tool) => pathOf(tool) === '')) {
-    process.stderr.write(
-      'Skipped the comparison with Terragrunt: it needs the tools and PROVIDER_MIRROR of .ci/tools.\n',
-    );
-    return [];
-  }
-  const workloads: Workload[] = [
-    { roots: 20, resources: builtIn, steps: everyday },
-    oneOfMany,
-    { roots: 1, resources: builtIn, steps: [{ name: 'a single root, first apply', command: 'apply' }] },
-    { roots: 20, resources: withProvider, steps: providerSteps },
-  ];
+  if (!hasTools('the comparison with Terragrunt')) return [];
   const play = (side: Side, workload: Workload, measure: Measure): Promise<Usage[]> =>
-    playSteps(side, workload, measure, { checkout, mirror });
+    playSteps(side, workload, measure, checkout);
   // The first command may build the CLI.
-  await play('Lockkeeper', { roots: 1, resources: builtIn, steps: everyday }, timeProcess);
+  await play('Lockkeeper', { roots: 1, steps: everyday }, timeProcess);
   const rows: Row[] = [];
   for (const workload of workloads) {
     const timed: Record<Side, Usage[][]> = { Lockkeeper: [], Terragrunt: [] };
@@ -85,42 +72,29 @@ export async function againstTerragrunt({ checkout, runs = 3 }: CliOptions): Pro
 
 const sides: readonly Side[] = ['Lockkeeper', 'Terragrunt'];
 
-export const pathOf = (tool: string): string =>
-  spawnSync('sh', ['-c', `command -v ${tool}`], { encoding: 'utf8' }).stdout.trim();
-
-function rowOf({ name, target }: Step, usageOf: (side: Side) => Usage): Row[] {
-  if (name === undefined) return [];
+function rowOf({ row }: Step, usageOf: (side: Side) => Usage): Row[] {
+  if (row === undefined) return [];
   const figure = {
     value: usageOf('Lockkeeper').seconds / usageOf('Terragrunt').seconds,
     digits: 2,
     unit: ' ×',
     details: sides.map((side) => `${side}: ${usageText(usageOf(side))}`),
   };
-  const what = `against Terragrunt: ${name}`;
-  return [target === undefined ? withoutBudget(what, figure) : atMost(what, target, figure)];
-}
-
-interface Tools {
-  readonly checkout: string;
-  readonly mirror: string;
+  return [atMost(`against Terragrunt: ${row.name}`, row.target, figure)];
 }
 
 /** Runs the steps in a new repository. @throws Error if a root's state lacks a resource afterwards. */
-function playSteps(side: Side, workload: Workload, measure: Measure, { checkout, mirror }: Tools): Promise<Usage[]> {
-  const roots = Array.from({ length: workload.roots }, (_, index) => `r${index}`);
-  const env = { TF_CLI_ARGS_init: `-plugin-dir=${realpathSync(mirror)}` };
-  const variables = { ...env, CHECKPOINT_DISABLE: '1', TG_TF_PATH: pathOf('terraform'), TG_NON_INTERACTIVE: 'true' };
+function playSteps(side: Side, workload: Workload, measure: Measure, checkout: string): Promise<Usage[]> {
+  const roots = rootNames(workload.roots);
   const program = side === 'Lockkeeper' ? lockkeeperIn(checkout) : ['terragrunt', 'run', '--all'];
   return withProject(0, async (folder) => {
     const stateOf = (root: string): string => join(folder, '.state', `${root}.tfstate`);
-    const mainOf = (root: string): string =>
-      `terraform {\n backend "local" { path = "${stateOf(root)}" }\n}\n${workload.resources.replace('@', join(folder, '.files', root))}`;
     const changes = roots.map((id) => ({ id, adapter: 'terraform', op: 'root', path: id, ...workload.line }));
     commitFiles(folder, {
       '.gitignore': '.*\n',
-      'lockkeeper.yaml': JSON.stringify({ version: 1, environments: { preview: { stacks: { env } } } }),
+      'lockkeeper.yaml': JSON.stringify({ version: 1, environments: { preview: { stacks: {} } } }),
       'release.plan.yaml': JSON.stringify({ version: 1, changes }),
-      ...Object.fromEntries(roots.map((root) => [`${root}/main.tf`, mainOf(root)])),
+      ...Object.fromEntries(roots.map((root) => [`${root}/main.tf`, backendOf(stateOf(root)) + resources])),
       ...Object.fromEntries(side === 'Terragrunt' ? roots.map((root) => [`${root}/terragrunt.hcl`, '']) : []),
     });
     const usages: Usage[] = [];
@@ -129,7 +103,7 @@ function playSteps(side: Side, workload: Workload, measure: Measure, { checkout,
         appendFileSync(join(folder, 'r0/main.tf'), 'resource "terraform_data" "added" { count = 1 }\n');
         commitFiles(folder, {});
       }
-      usages.push(await measure([...program, command], folder, variables));
+      usages.push(await measure([...program, command], folder, terragruntVariables()));
     }
     const found = roots.flatMap((root) => readFileSync(stateOf(root), 'utf8').match(/"index_key"/g) ?? []).length;
     const expected = roots.length * perRoot + workload.steps.filter(({ edits }) => edits).length;

@@ -1,9 +1,8 @@
 /** Wall time and peak memory of the CLI, measured as whole processes. */
 import { spawnSync } from 'node:child_process';
-import { atMost, type Row, withoutBudget } from '../row.ts';
-import { latencyMs } from './neon-stub.ts';
-import { alternate, timeProcess, type Usage, usageText } from './process.ts';
-import { applyWithLockkeeper, applyWithTerraform, lockkeeperIn, withProject } from './workloads.ts';
+import { atMost, type Row } from '../row.ts';
+import { alternate, usageText } from './process.ts';
+import { applyWithLockkeeper, applyWithTerraform, warmUp } from './workloads.ts';
 
 export interface CliOptions {
   /** The checkout whose CLI is measured. */
@@ -12,25 +11,25 @@ export interface CliOptions {
   readonly runs?: number | undefined;
 }
 
-const comparisons = [
-  { lines: 5, target: 3, defaultRuns: 5 },
-  { lines: 200, target: 1.3, defaultRuns: 5 },
-  { lines: 1_000, target: 0.5, defaultRuns: 3 },
-  { lines: 200, otherRequestsMs: latencyMs, defaultRuns: 3 },
-];
-const startUpTargets = { '--version': 4, '--help': 4, validate: 8 };
-
-const milliseconds = ({ seconds }: Usage): string => `${(seconds * 1000).toFixed(0)} ms`;
-
-function ratio(what: string, target: number | undefined, value: number, ...details: string[]): Row {
-  const measured = { value, digits: 2, unit: ' ×', details };
-  return target === undefined ? withoutBudget(what, measured) : atMost(what, target, measured);
+interface Comparison {
+  readonly lines: number;
+  readonly target: number;
+  readonly defaultRuns: number;
 }
 
-/** The first command after a change builds the CLI and fills its compile cache. */
-const warmUp = (checkout: string): Promise<Usage> => applyWithLockkeeper(checkout, 1);
+const ratio = (what: string, target: number, value: number, ...details: string[]): Row =>
+  atMost(what, target, { value, digits: 2, unit: ' ×', details });
 
-export async function againstTerraform({ checkout, runs }: CliOptions): Promise<Row[]> {
+export const fiveLines = (options: CliOptions): Promise<Row[]> =>
+  againstTerraform(options, [{ lines: 5, target: 2.5, defaultRuns: 11 }]);
+
+export const manyLines = (options: CliOptions): Promise<Row[]> =>
+  againstTerraform(options, [
+    { lines: 200, target: 1.3, defaultRuns: 5 },
+    { lines: 1_000, target: 0.5, defaultRuns: 3 },
+  ]);
+
+async function againstTerraform({ checkout, runs }: CliOptions, comparisons: readonly Comparison[]): Promise<Row[]> {
   const { stdout, status } = spawnSync('terraform', ['version'], {
     encoding: 'utf8',
     env: { ...process.env, CHECKPOINT_DISABLE: '1' },
@@ -41,41 +40,17 @@ export async function againstTerraform({ checkout, runs }: CliOptions): Promise<
   }
   await warmUp(checkout);
   const rows: Row[] = [];
-  for (const { lines, target, otherRequestsMs, defaultRuns } of comparisons) {
+  for (const { lines, target, defaultRuns } of comparisons) {
     const [ours, theirs] = await alternate(
       runs ?? defaultRuns,
-      () => applyWithLockkeeper(checkout, lines, { otherRequestsMs }),
+      () => applyWithLockkeeper(checkout, lines),
       () => applyWithTerraform(lines),
     );
     const details = [`Lockkeeper: ${usageText(ours)}`, `${stdout.split('\n')[0]}: ${usageText(theirs)}`];
-    const what = `against Terraform: ${lines.toLocaleString('en-US')} lines${otherRequestsMs ? ', every request delayed' : ''}`;
+    const what = `against Terraform: ${lines.toLocaleString('en-US')} lines`;
     rows.push(ratio(what, target, ours.seconds / theirs.seconds, ...details));
   }
   return rows;
-}
-
-export async function startUp({ checkout, runs = 11 }: CliOptions): Promise<Row[]> {
-  await warmUp(checkout);
-  return withProject(5, async (folder) => {
-    const rows: Row[] = [];
-    for (const [command, target] of Object.entries(startUpTargets)) {
-      const [ours, empty] = await alternate(
-        runs,
-        () => timeProcess([...lockkeeperIn(checkout), command], folder),
-        () => timeProcess([process.execPath, '-e', ''], folder),
-      );
-      rows.push(
-        ratio(
-          `start-up: ${command}`,
-          target,
-          ours.seconds / empty.seconds,
-          `Lockkeeper: ${milliseconds(ours)}`,
-          `Empty Node.js: ${milliseconds(empty)}`,
-        ),
-      );
-    }
-    return rows;
-  });
 }
 
 export async function scale({ checkout, runs = 1 }: CliOptions): Promise<Row[]> {

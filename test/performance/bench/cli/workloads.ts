@@ -11,7 +11,6 @@ const concurrency = 50;
 export type Shape = 'side by side' | 'in a chain';
 
 interface ApplyOptions {
-  readonly otherRequestsMs?: number | undefined;
   readonly shape?: Shape;
   /** The variables that select a state database. */
   readonly state?: Readonly<Record<string, string>>;
@@ -20,6 +19,13 @@ interface ApplyOptions {
 export const lockkeeperIn = (checkout: string): string[] => [
   process.execPath,
   join(checkout, 'functions/cli/lockkeeper.mjs'),
+];
+
+/** A shell script in which `lockkeeper` is the checkout's CLI. */
+export const inShell = (checkout: string, script: string): string[] => [
+  'sh',
+  '-ec',
+  `lockkeeper() { '${lockkeeperIn(checkout).join("' '")}' "$@"; }; ${script}`,
 ];
 
 /** Writes the files and commits every change. */
@@ -63,8 +69,8 @@ export async function withProject<T>(
 
 /** @throws Error unless the apply succeeds and creates every branch. */
 export async function applyWithLockkeeper(checkout: string, lines: number, options: ApplyOptions = {}): Promise<Usage> {
-  const { otherRequestsMs = 0, shape, state } = options;
-  const neon = await startNeonStub(otherRequestsMs);
+  const { shape, state } = options;
+  const neon = await startNeonStub();
   const command = [...lockkeeperIn(checkout), 'apply', '--pr', '1', '--concurrency', String(concurrency)];
   const variables = { NEON_API_URL: neon.url, NEON_API_KEY: 'napi_benchmark', ...state };
   const usage = await withProject(lines, (folder) => timeProcess(command, folder, variables), shape).finally(
@@ -73,6 +79,9 @@ export async function applyWithLockkeeper(checkout: string, lines: number, optio
   if (neon.created() !== lines) throw new Error(`The apply created ${neon.created()} of ${lines} branches.`);
   return usage;
 }
+
+/** The first command after a change builds the CLI and fills its compile cache. */
+export const warmUp = (checkout: string): Promise<Usage> => applyWithLockkeeper(checkout, 1);
 
 /** Each resource sleeps as long as a line waits for Neon. `terraform init` is not timed. */
 export function applyWithTerraform(count: number): Promise<Usage> {

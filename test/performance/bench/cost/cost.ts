@@ -1,6 +1,6 @@
+import { recordedCosts } from '../record/recorded.ts';
 import { atMost, type Row, withoutBudget } from '../row.ts';
 import { type Cost, measured } from './measure.ts';
-import { recordedCosts } from './recorded.ts';
 
 export const sizes = [10, 100, 1_000, 10_000] as const;
 

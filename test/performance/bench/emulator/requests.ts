@@ -12,7 +12,7 @@ const intents = { plan: 'plan', create: 'apply', unchanged: 'apply', destroy: 'd
 
 /** AWS and provider requests per line, from the difference between two plan sizes. */
 export async function requestsPerLine(): Promise<Row[]> {
-  const bench = await openBench({ concurrency: 20, latencyMs: 0, pollMs: 500 });
+  const bench = await openBench();
   try {
     const neon = await eachKind(bench, 'neon.branch', [10, 60]);
     const writes = kinds.map((kind) => writesRow(kind, neon[kind]));
@@ -75,7 +75,7 @@ function callsRow(op: string, found: Record<Kind, PerLine>): Row {
 }
 
 /** Requests by kind, the most frequent first. */
-export const asText = (requests: Requests): string =>
+const asText = (requests: Requests): string =>
   Object.entries(requests)
     .filter(([, count]) => count >= 0.005)
     .sort(([, a], [, b]) => b - a)

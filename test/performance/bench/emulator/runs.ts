@@ -15,7 +15,6 @@ import { type EmulatorHarness, openEmulatorHarness } from '../../../e2e/harness/
 export type Requests = Readonly<Record<string, number>>;
 
 export interface Measured {
-  readonly seconds: number;
   readonly status: string;
   readonly requests: Requests;
   /** Total requests to the provider simulator. */
@@ -42,23 +41,15 @@ const lineOf = {
 
 const providers = `providers: { neon: { project: ${demo.neonProject} }, vercel: { project: ${demo.vercelProject}, team: ${demo.vercelTeam} } }`;
 
-/** Starts an emulator with the given line concurrency and provider latency. */
-export async function openBench({
-  concurrency,
-  latencyMs,
-  pollMs = 20,
-}: {
-  concurrency: number;
-  latencyMs: number;
-  /** How often a run is read until it ends, which is the precision of its `seconds`. */
-  pollMs?: number;
-}): Promise<Bench> {
+const concurrency = 20;
+const pollMs = 500;
+
+export async function openBench(): Promise<Bench> {
   const harness = await openEmulatorHarness({
     captureStdout: false,
     timing: localTiming,
     template: (template) => withConcurrency(template, concurrency),
   });
-  if (latencyMs > 0) harness.sim.control.rule({ on: '* /**', latencyMs });
   const { emulator } = harness;
   const variables = emulator.functionEnvironment('run-controller');
   const { table } = harness;
@@ -79,7 +70,6 @@ export async function openBench({
     const object = await putPlan(harness, planOf(lines, scope, provider));
     await emulator.resetCounts();
     const earlier = harness.sim.requests().length;
-    const started = performance.now();
     const id = await createRun(world, ulids().fresh(), {
       purpose: { name: intent },
       repository: { id: String(demo.repositoryId), owner: demo.owner, name: demo.repository, defaultBranch: 'main' },
@@ -90,17 +80,16 @@ export async function openBench({
       branch: scope,
       options: { busy: 'fail' },
     });
-    const ended = await settled(harness, id, pollMs);
-    const seconds = (performance.now() - started) / 1000;
+    const ended = await settled(harness, id);
     await emulator.idle({ withinMs: 300_000 });
     const counts = await emulator.counts();
     const providerCalls = harness.sim.requests().length - earlier;
-    return { seconds, status: ended.outcome ?? 'none', requests: counts['functions'] ?? {}, providerCalls };
+    return { status: ended.outcome ?? 'none', requests: counts['functions'] ?? {}, providerCalls };
   };
   return { run, harness, stop: () => harness.stop() };
 }
 
-async function settled(harness: EmulatorHarness, id: string, pollMs: number): Promise<Run> {
+async function settled(harness: EmulatorHarness, id: string): Promise<Run> {
   for (;;) {
     const run = await readRun(harness.table, id);
     if (run && (run.phase === 'done' || run.phase === 'waiting')) return run;

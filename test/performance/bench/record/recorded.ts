@@ -1,8 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { z } from 'zod';
-import { type Cost, kinds } from './measure.ts';
+import { type Cost, kinds } from '../cost/measure.ts';
+import type { Row } from '../row.ts';
 
-/** The last recorded results and their environment. */
+/** The last recorded results of each part. */
 export const recordFile = new URL('../../../../docs/contributing/bench/results.json', import.meta.url);
 
 const number = z.number();
@@ -22,25 +23,31 @@ const cost = z.strictObject({
   ...{ invocations: number, provider: number, waited: number, processor: number, dollars: number },
 });
 
-const record = z.strictObject({
+const row = z.strictObject({
+  what: z.string(),
+  measured: z.string(),
+  budget: z.string(),
+  ok: z.boolean(),
+  details: z.array(z.string()).readonly(),
+});
+
+const part = z.strictObject({
   date: z.iso.date(),
   machine: z.string(),
-  node: z.string(),
-  seed: z.string(),
+  /** The value of `--runs`, if it was given. */
+  runs: number.optional(),
+  rows: z.array(row),
+});
+
+const record = z.strictObject({
   costs: z.array(cost),
-  rows: z.array(
-    z.strictObject({
-      what: z.string(),
-      measured: z.string(),
-      budget: z.string(),
-      ok: z.boolean(),
-      details: z.array(z.string()),
-    }),
-  ),
+  parts: z.record(z.string(), part),
 });
 export type BenchRecord = z.infer<typeof record>;
 
-/** @throws Error if the record is missing or invalid. Create it with `npm run bench -- --write`. */
+export const rowsOf = ({ parts }: BenchRecord): Row[] => Object.values(parts).flatMap(({ rows }) => rows);
+
+/** @throws Error if the record is missing or invalid. */
 export const readRecord = (): BenchRecord => record.parse(JSON.parse(readFileSync(recordFile, 'utf8')));
 
 export function recordedCosts(): readonly Cost[] {

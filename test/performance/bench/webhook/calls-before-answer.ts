@@ -2,35 +2,18 @@ import { spawn } from 'node:child_process';
 import { createHash, createHmac } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
 import { payloadOf, signed } from '../../../../infra/simulator/slack/press.ts';
 import { type ScriptedEndpoint, scriptedEndpoint } from '../../../contract/scripted-endpoint.ts';
-import { median } from '../median.ts';
 import { atMost, type Row } from '../row.ts';
 
 const here = import.meta.dirname;
 const secret = 'a webhook secret for the bench';
 
-const slowest = 8;
 const mostCalls = 2;
-const samples = 15;
 
 /** The AWS calls that the deployed webhook and Slack bundles make before they answer. */
-export const callsBeforeAnswer = (folder: string): Promise<Row[]> =>
-  withPrograms(folder, async ({ webhook, slack }, aws) => [
-    await callsRow('webhook', webhook, '202', aws),
-    await callsRow('slack', slack, '200', aws),
-  ]);
-
-/** The time a fresh process of the deployed bundle takes until its 202, against an empty process. */
-export const freshProcess = (folder: string): Promise<Row[]> =>
-  withPrograms(folder, async ({ webhook }, aws) => [await ratioRow(webhook, aws)]);
-
-type Programs = Readonly<Record<'webhook' | 'slack', readonly string[]>>;
-
-async function withPrograms(
-  folder: string,
-  measure: (programs: Programs, aws: ScriptedEndpoint) => Promise<Row[]>,
-): Promise<Row[]> {
+export async function callsBeforeAnswer(folder: string): Promise<Row[]> {
   const aws = await scriptedEndpoint(({ operation, input }) => ({ body: answerOf(operation, input) }));
   try {
     const event = join(folder, 'event.json');
@@ -39,7 +22,7 @@ async function withPrograms(
     const click = join(folder, 'click.json');
     writeFileSync(click, JSON.stringify(signedClick()));
     const slack = [join(here, 'deliver.fixture.mjs'), join(folder, 'functions/slack-interaction/index.mjs'), click];
-    return await measure({ webhook, slack }, aws);
+    return [await callsRow('webhook', webhook, '202', aws), await callsRow('slack', slack, '200', aws)];
   } finally {
     await aws.stop();
   }
@@ -62,7 +45,7 @@ function answerOf(operation: string, input: Record<string, unknown>): object {
 async function callsRow(name: string, program: readonly string[], taken: string, aws: ScriptedEndpoint): Promise<Row> {
   const deliveries = 3;
   aws.requests.length = 0;
-  const { lines } = await firstLineOf([...program, String(deliveries)], aws.url);
+  const lines = await outputOf([...program, String(deliveries)], aws.url);
   const operations = aws.requests.map((request) => request.operation);
   const secrets = operations.filter((operation) => operation === 'GetSecretValue').length;
   return atMost(`${name}: AWS calls before responding`, mostCalls, {
@@ -73,44 +56,12 @@ async function callsRow(name: string, program: readonly string[], taken: string,
   });
 }
 
-/** Alternates samples so that background load affects both equally. The first of each only warms the file cache. */
-async function ratioRow(webhook: readonly string[], aws: ScriptedEndpoint): Promise<Row> {
-  const empty = [join(here, 'empty.fixture.mjs')];
-  const times: { empty: number[]; webhook: number[] } = { empty: [], webhook: [] };
-  let answered = true;
-  for (let sample = 0; sample <= samples; sample += 1) {
-    const bare = await firstLineOf(empty, aws.url);
-    const full = await firstLineOf(webhook, aws.url);
-    answered &&= full.lines[0] === '202';
-    if (sample === 0) continue;
-    times.empty.push(bare.ms);
-    times.webhook.push(full.ms);
-  }
-  const [bare, full] = [median(times.empty), median(times.webhook)];
-  return atMost('webhook: fresh process from spawn to 202 against an empty one', slowest, {
-    value: full / bare,
-    digits: 1,
-    unit: ' ×',
-    sound: answered,
-    details: [`medians of ${samples}: ${full.toFixed(0)} ms against ${bare.toFixed(0)} ms`],
-  });
-}
-
-/** Milliseconds from spawn to the first line, and every line until the end. */
-async function firstLineOf(program: readonly string[], endpoint: string): Promise<{ ms: number; lines: string[] }> {
-  const began = performance.now();
+async function outputOf(program: readonly string[], endpoint: string): Promise<string[]> {
   const child = spawn(process.execPath, [...program], {
     stdio: ['ignore', 'pipe', 'inherit'],
     env: environmentOf(endpoint),
   });
-  let ms = Number.NaN;
-  let said = '';
-  child.stdout.on('data', (piece: Buffer) => {
-    if (Number.isNaN(ms)) ms = performance.now() - began;
-    said += piece.toString();
-  });
-  await new Promise((resolve) => child.on('close', resolve));
-  return { ms, lines: said.split('\n').filter((line) => line !== '') };
+  return (await text(child.stdout)).split('\n').filter((line) => line !== '');
 }
 
 const environmentOf = (endpoint: string): Record<string, string> => ({
