@@ -8,13 +8,18 @@ import type { NewRun } from '../../store/runs/create-run.ts';
 export interface RunTrigger {
   readonly start: string;
   readonly by: string;
+  readonly receivedAt: string;
   /** A pull request's own event, as opposed to a re-run. */
   readonly automatic?: true;
   /** Present if only missing runs are to be started. */
   readonly exists?: (run: NewRun) => Promise<boolean>;
 }
 
-export const triggerOf = ({ id, sender }: InboundEvent): RunTrigger => ({ start: id, by: sender.login });
+export const triggerOf = ({ id, sender, receivedAt }: InboundEvent): RunTrigger => ({
+  start: id,
+  by: sender.login,
+  receivedAt,
+});
 
 /** Builds a run in the default branch's scope, for its tip or a commit about to be merged. */
 export function buildDefaultBranchRun(

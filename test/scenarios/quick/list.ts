@@ -12,6 +12,7 @@ export const quickGroups = {
     'approval/rejected-code.yaml',
     'aws/roles.yaml',
     'checks/fork.yaml',
+    'checks/merge-comment.yaml',
     'checks/plan-from-branch.yaml',
     'decisions/cancelled-after-its-end.yaml',
     'decisions/cancelled-while-awaiting.yaml',

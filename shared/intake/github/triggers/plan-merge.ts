@@ -14,6 +14,7 @@ import { renderUnconcerned } from '../../../render/github/neutral-checks.ts';
 import {
   announceMerges,
   type MergeAnnouncement,
+  type PullRequestEvent,
   replaceMerges,
 } from '../../../reporting/publish/github/merge-comment.ts';
 import { maskProblem } from '../../../runtime/line-call.ts';
@@ -74,21 +75,21 @@ export async function planMerge(
   for (const environment of new Set(unplanned.map((run) => run.environment)))
     announced.push({ target: { plan: '', environment, commit }, notice: { is: 'unplanned', how: howToAllow } });
   const hasPreview = unplanned.some(({ plan }) => previewed.includes(plan.name));
-  await announceMerges(ports, { repository, pullRequest: pull.number }, policy, announced, hasPreview);
+  const event = { repository, pullRequest: pull.number, receivedAt: trigger.receivedAt };
+  await announceMerges(ports, event, policy, announced, hasPreview);
   for (const run of toStart) await createRun(ports, start, run);
 }
 
 /** An invalid policy starts no run, and does not say which comment has the merge previews. Those of the default environments are tried. */
 export async function showUnplannableMerge(
   ports: Ports,
-  repository: Repository,
-  { number, head }: PullRequest,
+  event: PullRequestEvent,
+  commit: string,
   broken: Problem,
 ): Promise<void> {
-  const { defaultBranch } = repository;
+  const { defaultBranch } = event.repository;
   const defaults = [...runsFor(policyOf(), { kind: 'pull_request' }), ...mergeRuns(policyOf(), defaultBranch)];
   const problems = everyProblem(maskProblem(ports, broken));
   const notice = { is: 'job-failed', problems, reader: readerAt(ports, 'comment') } as const;
-  for (const { environment } of defaults)
-    await replaceMerges(ports, { repository, pullRequest: number, topic: 'result', environment }, head.sha, notice);
+  for (const { environment } of defaults) await replaceMerges(ports, event, { environment, commit }, notice);
 }

@@ -6,7 +6,7 @@ import { planFileAt } from '../../../plan/plan-path.ts';
 import { scopeName } from '../../../plan/scope.ts';
 import { type EventRun, environmentPolicy, isExcludedBot, isProtected, runsFor } from '../../../policy/policy.ts';
 import type { PullRequest, Repository } from '../../../ports/code-host.ts';
-import { announceMerges, closeMerges } from '../../../reporting/publish/github/merge-comment.ts';
+import { announceMerges, closeMerges, type PullRequestEvent } from '../../../reporting/publish/github/merge-comment.ts';
 import type { Ports } from '../../../runtime/ports.ts';
 import { hasHead } from '../../../store/ledger/head.ts';
 import { scopesOfBranch } from '../../../store/previews/in-the-way.ts';
@@ -67,6 +67,12 @@ export async function handlePullRequest(
 
 const automatic = (trigger: RunTrigger): RunTrigger => ({ ...trigger, automatic: true });
 
+const eventOf = ({ receivedAt }: RunTrigger, repository: Repository, { number }: PullRequest): PullRequestEvent => ({
+  repository,
+  pullRequest: number,
+  receivedAt,
+});
+
 /** Refreshes only the merge preview, for example after the base branch changed. */
 export async function previewMerge(
   ports: Ports,
@@ -80,7 +86,7 @@ export async function previewMerge(
   if (broken) return showBrokenPolicy(ports, repository, commit, broken);
   if (isExcludedBot(policy, pull)) return showExcludedBot(ports, repository, policy, pull);
   if (targetsDefaultBranch(repository, pull)) await planMerge(ports, trigger, repository, policy, pull);
-  else await announceMerges(ports, { repository, pullRequest: pull.number }, policy, []);
+  else await announceMerges(ports, eventOf(trigger, repository, pull), policy, []);
 }
 
 export const targetsDefaultBranch = ({ defaultBranch }: Repository, { base }: PullRequest): boolean =>
@@ -113,7 +119,7 @@ export async function startPullRequestRuns(
   if (broken) {
     if (!isCurrentHead) return undefined;
     await showBrokenPolicy(ports, repository, commit, broken);
-    return void (await showUnplannableMerge(ports, repository, pull, broken));
+    return void (await showUnplannableMerge(ports, eventOf(trigger, repository, pull), commit, broken));
   }
   const runs = runsFor(policy, { kind: 'pull_request' });
   if (isCurrentHead && runs.length === 0) await showNothingToDo(ports, repository, policy, commit);
@@ -160,8 +166,7 @@ async function startCleanupRuns(
   pull: PullRequest | undefined,
 ): Promise<void> {
   const policy = await policyOrDefaults(ports, repository);
-  if (pull?.open === false)
-    await closeMerges(ports, { repository, pullRequest: at.number }, policy, pull.merged === true);
+  if (pull?.open === false) await closeMerges(ports, eventOf(trigger, repository, pull), policy, pull.merged === true);
   const named = runsFor(policy, { kind: 'pull_request' });
   for (const address of await listScopeAddresses(ports, repository, scopeOf(repository, at), named)) {
     const { plan, environment } = address;

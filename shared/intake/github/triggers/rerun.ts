@@ -16,7 +16,7 @@ import { queueStep } from '../../../store/runs/phase.ts';
 import { readCurrentReport } from '../../../store/runs/reports.ts';
 import { readIntactRun, readRun } from '../../../store/runs/run-store.ts';
 import { findPolicy, isPolicyCheck, showFixedPolicy } from '../../requests/policy.ts';
-import { triggerOf } from '../../requests/trigger.ts';
+import { type RunTrigger, triggerOf } from '../../requests/trigger.ts';
 import { checkMergeGroup, isQueueBranch } from './merge-group.ts';
 import { isPlannedLaterCheck } from './planned-later.ts';
 import { previewMerge, startPullRequestRuns } from './pull-request.ts';
@@ -114,19 +114,22 @@ async function rerunMergePreview(
   repository: Repository,
   commit: string,
 ): Promise<void> {
-  const { start, by } = triggerOf(event);
   for (const pull of await ports.codeHost.pullRequestsAt(repository, commit)) {
-    if (!pull.head.fork) await previewMerge(ports, { start: `${start}#${pull.number}`, by }, repository, pull, commit);
+    if (!pull.head.fork) await previewMerge(ports, triggerFor(event, pull.number), repository, pull, commit);
   }
 }
 
+const triggerFor = (event: InboundEvent, pullRequest: number): RunTrigger => ({
+  ...triggerOf(event),
+  start: `${event.id}#${pullRequest}`,
+});
+
 /** Starts runs for the commit's open pull requests, and for the default branch if the commit is its tip. */
 async function replayCommit(ports: Ports, event: InboundEvent, repository: Repository, commit: string): Promise<void> {
-  const { start, by } = triggerOf(event);
   for (const pull of await ports.codeHost.pullRequestsAt(repository, commit)) {
     if (pull.head.fork) await showFork(ports, repository, commit);
-    else await startPullRequestRuns(ports, { start: `${start}#${pull.number}`, by }, repository, pull, commit);
+    else await startPullRequestRuns(ports, triggerFor(event, pull.number), repository, pull, commit);
   }
   const tip = await ports.codeHost.branchTip(repository, repository.defaultBranch);
-  if (tip === commit) await startDefaultBranchRuns(ports, { start, by }, repository, commit);
+  if (tip === commit) await startDefaultBranchRuns(ports, triggerOf(event), repository, commit);
 }

@@ -85,6 +85,19 @@ test('the result and the event of an older push change nothing', async () => {
   expect(theComment(harness)).toContain(`Commit \`${short('two')}\``);
 });
 
+test('an older push that takes long to handle does not take the comment back', async () => {
+  const harness = installation(onlyProduction);
+  await push(harness, 'one', invalid);
+  const [slowEvent, seen] = [harness.queues.take(), harness.code.pulls.get(7)];
+  await pushed(harness, 'two');
+  harness.clock.advance(1000);
+  vi.spyOn(harness.code.host, 'pullRequest').mockResolvedValueOnce(seen);
+  await harness.deliver(slowEvent as never);
+  await harness.quiet();
+  expect(harness.code.checks.get(`${commitOf('one')} lockkeeper / production after merge`)?.conclusion).toBe('failure');
+  expect(headlines(harness)).toEqual([planned]);
+});
+
 test('several plans and environments share a headline with the most urgent state', async () => {
   const plans = ['api', 'web'].map((name) => ({ name, path: `${name}.yaml` }));
   const environments = { production: plannable, staging: { protected: true } };

@@ -19,7 +19,6 @@ import type { PlanSection } from '../../../render/github/plans-comment.ts';
 import { runTtl } from '../../../store/runs/run-log.ts';
 import { commentPlaceKey, commitComments } from '../../../table/outbox-keys.ts';
 import { write } from '../../../table/write.ts';
-import { isoNow } from '../../../time/timestamps.ts';
 import { type Origin, originOfQueue, originOfReport } from '../outbox/origin.ts';
 import type { OutboxPorts } from '../outbox/outbox.ts';
 import { logRefusal, tryPublish, withInstallationName } from '../outbox/published.ts';
@@ -33,9 +32,10 @@ import {
   showSections,
 } from './plans-comment.ts';
 
-export interface PullRequestAt {
+export interface PullRequestEvent {
   readonly repository: Repository;
   readonly pullRequest: number;
+  readonly receivedAt: string;
 }
 
 /** What an event knows about one plan and environment. */
@@ -49,28 +49,40 @@ export interface MergeAnnouncement {
 }
 
 /** The comment of the first preview environment. Without previews, that of the first environment that a merge releases. */
-function placeOf(at: PullRequestAt, policy: Policy): CommentPlace | undefined {
-  const { defaultBranch } = at.repository;
+function placeOf(event: PullRequestEvent, policy: Policy): CommentPlace | undefined {
+  const { defaultBranch } = event.repository;
   const [first] = [...previewRuns(policy), ...runsFor(policy, { kind: 'push', branch: defaultBranch, defaultBranch })];
-  return first && { ...at, topic: 'result', environment: first.environment };
+  return first && placeIn(event, first.environment);
 }
+
+const placeIn = (
+  { repository, pullRequest }: Omit<PullRequestEvent, 'receivedAt'>,
+  environment: string,
+): CommentPlace => ({
+  repository,
+  pullRequest,
+  topic: 'result',
+  environment,
+});
 
 const previewRuns = (policy: Policy) => runsFor(policy, { kind: 'pull_request' });
 
 const noticeSection = (target: MergeTarget, notice: MergeNotice): MergeSection =>
   mergeSectionOf((longest) => renderMergeNotice(target, notice, longest));
 
-function originOfEvent({ clock }: Pick<OutboxPorts, 'clock'>, run = ''): Origin {
-  const at = isoNow(clock);
-  return { run, startedAt: at, progress: 0, at };
-}
+/** Includes those that this event has removed, since it may have crashed before it wrote the comment. */
+const shownSections = ({ items }: StoredComment, { receivedAt }: PullRequestEvent): PlanSection[] =>
+  items.filter(({ section, eventAt }) => isShown(section) || eventAt === receivedAt).map(({ section }) => section);
 
-const shownSections = ({ items }: StoredComment): PlanSection[] => items.map(({ section }) => section).filter(isShown);
-
-const removal = (ports: OutboxPorts, section: PlanSection): SectionUpdate => ({
-  section: { ...section, texts: [] },
-  origin: originOfEvent(ports),
+/** @param run the one that will fill the section in. A repeated event then cannot replace its result. */
+const updateBy = ({ receivedAt }: PullRequestEvent, section: PlanSection, run = ''): SectionUpdate => ({
+  section,
+  origin: { run, startedAt: receivedAt, progress: 0, at: receivedAt },
+  eventAt: receivedAt,
 });
+
+const removalBy = (event: PullRequestEvent, section: PlanSection): SectionUpdate =>
+  updateBy(event, { ...section, texts: [] });
 
 /**
  * Makes these the comment's only merge previews. Call it for the pull request's current head, before the runs are created.
@@ -78,19 +90,18 @@ const removal = (ports: OutboxPorts, section: PlanSection): SectionUpdate => ({
  */
 export async function announceMerges(
   ports: OutboxPorts,
-  at: PullRequestAt,
+  event: PullRequestEvent,
   policy: Policy,
   announced: readonly MergeAnnouncement[],
   hasPreview = false,
 ): Promise<void> {
-  const place = ports.codeHost.channels && placeOf(at, policy);
+  const place = ports.codeHost.channels && placeOf(event, policy);
   if (!place) return;
   const comment = await readComment(ports, place);
-  const shown = shownSections(comment);
+  const shown = shownSections(comment, event);
   const updates = announced.map(
     ({ target, notice, run, hasRun }): SectionUpdate => ({
-      section: noticeSection(target, notice),
-      origin: originOfEvent(ports, run),
+      ...updateBy(event, noticeSection(target, notice), run),
       ...(hasRun && { when: (found) => !awaits(found, target.commit) }),
     }),
   );
@@ -99,22 +110,24 @@ export async function announceMerges(
   const obsolete = shown
     .filter((section) => isMergeSection(section) || !isPreviewed(place.environment))
     .filter((section) => !updates.some((update) => isSameSection(update.section, section)));
+  const environments = new Set(shown.some(isMergeSection) ? [] : announced.map(({ target }) => target.environment));
+  for (const environment of environments)
+    if (environment !== place.environment && !isPreviewed(environment)) await removeComment(ports, event, environment);
   const withRun = announced.find(({ run, hasRun }) => run !== undefined || hasRun);
   if (withRun) await notePlace(ports, place, withRun.target.commit);
   const mayWait =
     hasPreview && obsolete.length === 0 && updates.every(({ section }) => isInState(section, 'unplanned'));
   const isKnown = ({ section }: SectionUpdate): boolean => shown.some(({ texts }) => texts[0] === section.texts[0]);
   if (mayWait && updates.every(isKnown)) return;
-  const all = [...updates, ...obsolete.map((section) => removal(ports, section))];
+  const all = [...updates, ...obsolete.map((section) => removalBy(event, section))];
   await showSections(ports, comment, all, { storesOnly: mayWait && shown.length === 0 });
-  if (shown.some(isMergeSection)) return;
-  // Older versions gave a denial a comment of its own, under its environment's marker.
-  for (const environment of new Set(announced.map(({ target }) => target.environment))) {
-    if (environment === place.environment || isPreviewed(environment)) continue;
-    const former = await readComment(ports, { ...place, environment });
-    const removals = shownSections(former).map((section) => removal(ports, section));
-    await showSections(ports, former, removals);
-  }
+}
+
+/** Older versions gave a denial a comment of its own, under its environment's marker. */
+async function removeComment(ports: OutboxPorts, event: PullRequestEvent, environment: string): Promise<void> {
+  const comment = await readComment(ports, placeIn(event, environment));
+  const removals = shownSections(comment, event).map((section) => removalBy(event, section));
+  await showSections(ports, comment, removals);
 }
 
 /**
@@ -123,19 +136,19 @@ export async function announceMerges(
  */
 export async function closeMerges(
   ports: OutboxPorts,
-  at: PullRequestAt,
+  event: PullRequestEvent,
   policy: Policy,
   isMerged: boolean,
 ): Promise<void> {
-  const place = ports.codeHost.channels && placeOf(at, policy);
+  const place = ports.codeHost.channels && placeOf(event, policy);
   if (!place) return;
   const comment = await readComment(ports, place);
-  const shown = shownSections(comment);
-  const open = shown.filter(isMergeSection).filter((section) => !isInState(section, 'closed'));
-  const updates = open.map((section): SectionUpdate => {
-    if (isInState(section, 'unplanned')) return removal(ports, section);
+  const shown = shownSections(comment, event);
+  const updates = shown.filter(isMergeSection).map((section): SectionUpdate => {
+    if (!isShown(section) || isInState(section, 'closed')) return updateBy(event, section);
+    if (isInState(section, 'unplanned')) return removalBy(event, section);
     const was = isInState(section, 'planning') ? undefined : section.title;
-    return { section: noticeSection(section, { is: 'closed', isMerged, was }), origin: originOfEvent(ports) };
+    return updateBy(event, noticeSection(section, { is: 'closed', isMerged, was }));
   });
   const storesOnly = !shown.every(isMergeSection) && !updates.some(({ section }) => isShown(section));
   await showSections(ports, comment, updates, { storesOnly });
@@ -144,14 +157,15 @@ export async function closeMerges(
 /** Gives every merge preview in the comment of this environment the same notice, for a head that no run will plan. */
 export async function replaceMerges(
   ports: OutboxPorts,
-  place: CommentPlace,
-  commit: string,
+  event: PullRequestEvent,
+  { environment, commit }: Omit<MergeTarget, 'plan'>,
   notice: MergeNotice,
 ): Promise<void> {
-  const comment = await readComment(ports, place);
-  const updates = shownSections(comment)
+  const comment = await readComment(ports, placeIn(event, environment));
+  const updates = shownSections(comment, event)
     .filter(isMergeSection)
-    .map((section) => ({ section: noticeSection({ ...section, commit }, notice), origin: originOfEvent(ports) }));
+    .filter(isShown)
+    .map((section) => updateBy(event, noticeSection({ ...section, commit }, notice)));
   await showSections(ports, comment, updates);
 }
 
@@ -193,5 +207,5 @@ const isPlaceItem = record({ pullRequest: number, environment: text });
 async function placesOf({ table }: OutboxPorts, { repository, commit }: Run): Promise<CommentPlace[]> {
   const { pk, prefix } = commitComments(repository.id, commit);
   const items = (await table.query(pk, prefix)).filter(isPlaceItem) as unknown as CommentPlace[];
-  return items.map(({ pullRequest, environment }) => ({ repository, pullRequest, environment, topic: 'result' }));
+  return items.map(({ pullRequest, environment }) => placeIn({ repository, pullRequest }, environment));
 }

@@ -2,6 +2,7 @@
 
 import { together } from '../../../async/together.ts';
 import type { Problem } from '../../../errors/error.ts';
+import { definedFields } from '../../../json/defined-fields.ts';
 import { sha256 } from '../../../json/sha256.ts';
 import { number, record, text, texts } from '../../../json/shape.ts';
 import type { HostChannels, Repository } from '../../../ports/code-host.ts';
@@ -55,6 +56,8 @@ interface SectionItem extends Key {
   readonly section: PlanSection;
   /** Absent if the section was taken from a comment of an older version. */
   readonly origin?: Origin;
+  /** When the pull request's event that last set this section was received. */
+  readonly eventAt?: string;
   readonly writeId: string;
 }
 
@@ -120,6 +123,8 @@ export interface SectionUpdate {
   readonly section: PlanSection;
   /** Without one, it never replaces a section that another writer has stored meanwhile. */
   readonly origin: Origin | undefined;
+  /** Set if an event of the pull request makes the update. Events are ordered by it, however long each takes to handle. */
+  readonly eventAt?: string;
   /** Must hold for the section that it would replace. */
   readonly when?: (found: PlanSection | undefined) => boolean;
 }
@@ -130,8 +135,12 @@ export const isSameSection = (one: PlanSection, other: PlanSection): boolean =>
 const itemOf = ({ items }: StoredComment, section: PlanSection): SectionItem | undefined =>
   items.find((item) => isSameSection(item.section, section));
 
-const replaces = ({ origin, when }: SectionUpdate, found: SectionItem | undefined): boolean =>
-  !(origin && isOvertaken(origin, found?.origin)) && when?.(found?.section) !== false;
+function replaces({ origin, eventAt, when }: SectionUpdate, found: SectionItem | undefined): boolean {
+  if (when?.(found?.section) === false) return false;
+  if (eventAt !== undefined && found?.eventAt !== undefined && eventAt !== found.eventAt)
+    return eventAt > found.eventAt;
+  return !(origin && isOvertaken(origin, found?.origin));
+}
 
 /**
  * Stores the sections that are not too late, and writes the comment once. Returns why GitHub refused that write, which will be repeated.
@@ -172,11 +181,11 @@ async function saveSection(
   update: SectionUpdate,
   earlier?: SectionItem,
 ): Promise<PlanSection> {
-  const { section, origin } = update;
+  const { section, origin, eventAt = earlier?.eventAt } = update;
   const key = isMergeSection(section)
     ? mergeSectionKey(comment, section.plan, section.environment)
     : sectionKey(comment, section.plan);
-  const put = { format: 1, section, ...(origin && { origin }), ttl: runTtl(ports.clock.now()) };
+  const put = { format: 1, section, ...definedFields({ origin, eventAt }), ttl: runTtl(ports.clock.now()) };
   const result = await write(ports, key, { put }, unchangedSince(earlier as Item | undefined));
   if (result.won) return section;
   const found = result.found as SectionItem | undefined;
@@ -244,7 +253,7 @@ async function takeOverComments(
 
 const isSectionItem = record(
   { section: record({ plan: text, commit: text, texts }, { environment: text }), writeId: text },
-  { origin: record({ run: text, startedAt: text, progress: number, at: text }) },
+  { origin: record({ run: text, startedAt: text, progress: number, at: text }), eventAt: text },
 );
 
 /** A damaged section is left out until its plan's next result replaces it. */
