@@ -11,7 +11,7 @@ import type { Json } from '../../../shared/json/json-value.ts';
 import { parseJson } from '../../../shared/json/parse-json.ts';
 import type { StateFacts } from '../../../shared/model/iac/state-facts.ts';
 import { ToolFailed } from '../diagnostics/tool-failed.ts';
-import { holdsInputSecret } from '../diagnostics/tool-log.ts';
+import { holdsInputSecret, markerOf } from '../diagnostics/tool-log.ts';
 import { isSuccess } from '../process/run-tool.ts';
 import type { StackContext } from '../stack/driver.ts';
 import { pulumi } from './call.ts';
@@ -58,5 +58,5 @@ export async function withSecretsHidden(job: StackContext, thrown: unknown): Pro
 /** Registers the state's secrets for masking: a program or a provider can copy one into a property that is not marked. */
 export async function hideStateSecrets(job: StackContext): Promise<void> {
   const document = await exportDocument(job, true);
-  if (document !== undefined) markState(rootNode(document), { mark: (value) => job.log.addSecret(value) });
+  if (document !== undefined) markState(rootNode(document), markerOf(job.log));
 }

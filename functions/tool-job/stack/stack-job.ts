@@ -144,7 +144,9 @@ function rejectRepair({ keepsDrift }: ToolWork, plan: StackPlan): void {
 function rejectSecretAddresses(work: ToolWork, { changes }: StackPlan): void {
   // Existing resources with such an address can still be destroyed.
   if (work.destroys) return;
-  const { mask } = createToolLog(work);
+  const { mask, addNames } = createToolLog(work);
+  // Only an instance's key can come from a value.
+  addNames(changes.map(({ address }) => address.replace(/\[.*/s, '')));
   const leaking = changes.map(({ address }) => address).filter((address) => mask(address) !== address);
   if (leaking.length === 0) return;
   const diagnostics = leaking.map(

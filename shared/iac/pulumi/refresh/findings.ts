@@ -1,6 +1,6 @@
 /** Parsing shared by the document and stream forms of `pulumi refresh --preview-only --json`. */
 
-import type { Masking } from '../../../drift/format/masking.ts';
+import type { Marker } from '../../../drift/format/masking.ts';
 import type { UnobservedReason } from '../../../drift/format/record.ts';
 import { urnParts } from '../../../drift/format/urn.ts';
 import {
@@ -74,17 +74,29 @@ export function holdsSecret(value: Json | undefined): boolean {
   return isMap(value) && Object.values(value).some(holdsSecret);
 }
 
-/** Registers the plaintext secrets in a state written with `--show-secrets`. */
-export function markState(state: JsonNode, masking: Pick<Masking, 'mark'>): void {
+/** Registers the plaintext secrets in a state written with `--show-secrets`, and the names of its resources. */
+export function markState(state: JsonNode, masking: Marker): void {
+  const names: string[] = [];
   const walk = (value: Json | undefined): void => {
     if (isList(value)) value.forEach(walk);
     else if (isMap(value)) {
       if (memberOf(value, wrapKey) === secretSignature)
         masking.mark(memberOf(value, 'value') ?? memberOf(value, 'plaintext'));
+      else names.push(...namesOf(value));
       Object.values(value).forEach(walk);
     }
   };
   walk(state.value);
+  masking.publish(names);
+}
+
+/** A resource's type, name, input names and numeric inputs. A program may copy a secret to any input that is text. */
+function namesOf(resource: JsonMap): string[] {
+  const [urn, inputs] = [memberOf(resource, 'urn'), memberOf(resource, 'inputs')];
+  const parts = typeof urn === 'string' ? urnParts(urn) : undefined;
+  if (!parts || !isMap(inputs)) return [];
+  const numbers = Object.values(inputs).filter((input) => typeof input === 'number');
+  return [parts.type, parts.name, ...Object.keys(inputs), ...numbers.map(String)];
 }
 
 /** Only custom resources can drift. Components and the root stack exist only in the state. */
