@@ -18,6 +18,8 @@ export interface NoticeTarget {
 export interface AdvisedDrift {
   readonly line: string;
   readonly isStack: boolean;
+  /** A stack whose drift can be accepted. */
+  readonly inCluster: boolean;
   readonly isMissing: boolean;
   readonly hasParts: boolean;
   /** One of its live values may be shown, and so written to the plan file. */
@@ -57,11 +59,17 @@ export function stepsToRevert(news: readonly AdvisedDrift[]): Advice[] {
 
 const likewise = 'Do the same for the other lines.';
 
-/** Suggests absorb or accept, which both refuse a missing resource. A stack's drift has to be absorbed in its own source files. */
+/** Suggests absorb or accept, which both refuse a missing resource outside a cluster. A stack's drift has to be absorbed in its own source files. */
 export function stepsToKeep(news: readonly AdvisedDrift[]): Advice {
   const reverted = news.filter(({ remedy }) => remedy !== undefined);
   if (reverted.length === 0) return [];
-  if (reverted.every(({ isStack }) => isStack)) return ['To keep it, update the stack’s source files.'];
+  if (reverted.every(({ isStack }) => isStack)) {
+    const line = reverted.find(({ inCluster }) => inCluster)?.line;
+    return adviceFrom(
+      'To keep it, update the stack’s source files.',
+      line !== undefined && { verb: 'accept', line, to: 'allow it temporarily' },
+    );
+  }
   const lines = [...new Set(reverted.filter((one) => !one.isStack && !one.isMissing).map(({ line }) => line))];
   if (lines.length === 0) return ['If a missing resource is no longer needed, remove it from the plan file.'];
   return adviceFrom(

@@ -54,7 +54,15 @@ function findNewDrift({ lines, remedies }: DriftNotice): NewDrift[] {
         const isMissing = drifted === 'missing';
         const what = driftedText(isMissing ? 'gone' : drifted, cause);
         const absorbs = change?.fields.some(isAbsorbable) ?? false;
-        const advised = { line: id, isStack: stack !== undefined, isMissing, hasParts, absorbs, remedy };
+        const advised = {
+          line: id,
+          isStack: stack !== undefined,
+          inCluster: stack?.toolScan?.engine === 'kubernetes',
+          isMissing,
+          hasParts,
+          absorbs,
+          remedy,
+        };
         return [{ ...advised, stays: stays !== undefined || remedy === undefined, label, what, paths }];
       },
     );

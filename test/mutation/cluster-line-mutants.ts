@@ -18,6 +18,7 @@ export const clusterLineMutants = [
     edits: [replace('cluster.needs-reconcile', '$_.reconciles', 'true')],
     test: 'MUT-473',
   },
+  { name: 'an accepted deletion is undone by a release', edits: [skip('cluster.accepted')], test: 'MUT-7192' },
   {
     name: 'a restore overwrites a later revision',
     edits: [skip('cluster.restore-own-revision')],

@@ -93,11 +93,10 @@ function nextSteps(document: ReadDocument, outcome: DriftOutcome, options: HintF
   const [only = '', ...more] = lines;
   const line = more.length === 0 && /^[\w.-]+$/.test(only) ? only : undefined;
   const canKeep = records.some(({ status, engine }) => engine === 'lockkeeper' && status === 'drifted');
-  const keep: Step[] = [
-    { verb: 'absorb', line, to: 'update the plan file' },
-    { verb: 'accept', line, to: 'accept it for now' },
-  ];
-  const steps: Step[] = [{ verb: 'reconcile', line, to: 'revert the drift' }, ...(canKeep ? keep : [])];
+  const canAccept = canKeep || records.some(({ engine, member }) => engine === 'kubernetes' && lines.has(member));
+  const steps: Step[] = [{ verb: 'reconcile', line, to: 'revert the drift' }];
+  if (canKeep) steps.push({ verb: 'absorb', line, to: 'update the plan file' });
+  if (canAccept) steps.push({ verb: 'accept', line, to: 'accept it for now' });
   // A branch's scope can read the state of a stack that it does not manage.
   const mayBeShared =
     scope?.startsWith('branch-') && records.some(({ member }) => member !== plan && lines.has(member));

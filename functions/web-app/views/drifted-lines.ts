@@ -79,6 +79,7 @@ function adviceOf(finding: LineFinding, drifted: readonly KnownResource[]): Advi
   const { id: line, stack } = finding;
   const advised = drifted.map(({ drifted: how, change }) => ({
     ...{ line, isStack: stack !== undefined, isMissing: how === 'missing', remedy: 'reconcile' as const },
+    inCluster: stack?.toolScan?.engine === 'kubernetes',
     ...{ hasParts: false, stays: false, absorbs: change?.fields.some(isAbsorbable) ?? false },
   }));
   return [{ verb: 'reconcile', line, to: 'restore what was released' }, ...stepsToKeep(advised)];

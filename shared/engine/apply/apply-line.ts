@@ -14,10 +14,10 @@ import { reconciles } from '../../model/run/run.ts';
 import { isUser, takeClaim } from '../../store/lease/claim.ts';
 import { LedgerConflict } from '../../store/ledger/ledger-line.ts';
 import { endAcceptance } from '../../store/overrides/acceptance.ts';
-import { formatUtc, secondsUntil } from '../../time/timestamps.ts';
+import { secondsUntil } from '../../time/timestamps.ts';
 import { addressOf, effectsOf, givenOutputs } from '../inspect/effects.ts';
 import { entryFor, inspect, registerOutputs } from '../inspect/inspect.ts';
-import { recordShownAdoptions, recordShownDrift } from '../inspect/overrides.ts';
+import { acceptanceNote, recordShownAdoptions, recordShownDrift } from '../inspect/overrides.ts';
 import type { ApplyContext, EvaluatedResource, Inspection } from '../inspect/ownership/context.ts';
 import { reclaimIfLost } from '../inspect/ownership/owner-mark.ts';
 import { ownedByOther } from '../inspect/ownership/ownership-conflict.ts';
@@ -202,12 +202,10 @@ const needsClaim = (resource: EvaluatedResource): boolean =>
 /** Note for a line that was left unchanged because a user accepted its drift. */
 export function acceptedNote({ accepted, resources }: Inspection): Readonly<Record<string, string>> {
   if (!accepted) return {};
-  const { until, by, reason } = accepted;
   const others = resources
     .filter(({ verdict }) => verdict.do === 'leave' && !verdict.drift?.accepted && !verdict.ignored)
     .map(({ change }) => change.label);
-  const unwritten = others.length === 0 ? '' : `; also not applied until then: ${others.join(', ')}`;
-  return { accepted: `left unchanged until ${formatUtc(until ?? '')}, accepted by ${by.name}: ${reason}${unwritten}` };
+  return acceptanceNote(accepted, others.join(', '));
 }
 
 export const driftOf = (resources: readonly EvaluatedResource[]): DriftItem[] =>

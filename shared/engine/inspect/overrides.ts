@@ -7,7 +7,9 @@ import { fingerprint } from '../../secrets/fingerprint.ts';
 import { bindAcceptance, type DriftedResource, endAcceptance, isAcceptRun } from '../../store/overrides/acceptance.ts';
 import { isAdoptRun } from '../../store/overrides/adoption.ts';
 import { type ObservedResources, storeObserved } from '../../store/overrides/observed.ts';
+import type { Override } from '../../store/overrides/override.ts';
 import { runTtl } from '../../store/runs/run-log.ts';
+import { formatUtc } from '../../time/timestamps.ts';
 import { storableIdAndLabel } from '../values/secret-in-identity.ts';
 import type { EvaluatedResource, InspectContext, Inspection } from './ownership/context.ts';
 import type { Evidence, Verdict } from './ownership/evaluate-resource.ts';
@@ -63,12 +65,18 @@ export function nothingToAccept({ run, line }: Pick<InspectContext, 'run' | 'lin
     return {
       code: 'NOTHING_TO_ACCEPT',
       message: `Cannot accept drift on line ${line.spec.id}: it is a stack, and its tool cannot leave single resources out of an apply.`,
-      hint: 'To stop reporting this drift, list it under `drift.ignore` in lockkeeper.yaml.',
+      hint: 'To keep the edit, set it in the stack’s source files, or list it in `ignore_changes` or `ignoreChanges`. `drift.ignore` only stops the reports: the next apply still overwrites the edit.',
     };
   return {
     code: 'NOTHING_TO_ACCEPT',
     message: `Line ${line.spec.id} has no edited resource, so there is nothing to accept. A deletion cannot be accepted.`,
   };
+}
+
+/** Note for a line that was left unchanged because a user accepted its drift. @param unapplied its other changes, if any. */
+export function acceptanceNote({ until = '', by, reason }: Override, unapplied: string): Record<string, string> {
+  const others = unapplied === '' ? '' : `; also not applied until then: ${unapplied}`;
+  return { accepted: `left unchanged until ${formatUtc(until)}, accepted by ${by.name}: ${reason}${others}` };
 }
 
 /** Whether the line overwrites an unmanaged resource, or would do so if a user allowed it. */

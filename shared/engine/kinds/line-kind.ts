@@ -80,6 +80,6 @@ export interface LineKind<E extends Entry = Entry> {
 
 /** Refuses `adopt` and `accept` for a line that has nothing they could apply to. Resources and releases decide once they have been read. */
 export function refuseOverride(job: InspectContext): Problem | undefined {
-  if (lineTraitsOf(job.op).hasObjects) return undefined;
-  return (stackOpOf(job.op)?.inCluster ? undefined : nothingToAdopt(job, [])) ?? nothingToAccept(job);
+  if (lineTraitsOf(job.op).hasObjects || stackOpOf(job.op)?.inCluster) return undefined;
+  return nothingToAdopt(job, []) ?? nothingToAccept(job);
 }

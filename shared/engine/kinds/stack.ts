@@ -5,6 +5,7 @@ import { isRollingBack } from '../../model/phase/phase.ts';
 import type { JobOutcome } from '../../model/run/lines/line-result.ts';
 import { previousUndoOutcome } from '../apply/intents.ts';
 import { applyStack } from '../stacks/apply.ts';
+import { applyInCluster } from '../stacks/apply-in-cluster.ts';
 import { planStack, waitingStack } from '../stacks/plan.ts';
 import { planStackRemoval } from '../stacks/plan-undo.ts';
 import { readUnselectedStack } from '../stacks/read-only.ts';
@@ -32,7 +33,7 @@ export const stackKind: LineKind<StackEntry> = {
     return planWithLedger(job, (read) => planStack(read, stackOf(job), isReadValid));
   },
 
-  apply: (job) => applyStack(job, stackOf(job), job.begun),
+  apply: (job) => (stackOf(job).inCluster ? applyInCluster : applyStack)(job, stackOf(job), job.begun),
   // The ledger records each job that may write before it starts.
   isSatisfied: ({ run }, { external }) => external?.run === run.id,
 

@@ -13,6 +13,7 @@ import { traitsOf } from '../../model/run/purpose/purpose-traits.ts';
 import { clusterNotes, type PlannedStatus, setupNote } from '../../model/run/report.ts';
 import { needsEffects } from '../../model/run/run.ts';
 import { storeAttributeDigests } from '../../store/approvals/attribute-records.ts';
+import { isAcceptRun } from '../../store/overrides/acceptance.ts';
 import { shownCommand } from '../../text/shell-quote.ts';
 import type { InspectContext } from '../inspect/ownership/context.ts';
 import { declaredBy } from '../inspect/ownership/declaration.ts';
@@ -20,6 +21,7 @@ import { type OwnershipState, readOwnership } from '../inspect/ownership/ownersh
 import { blockedBy, emptyResult } from '../values/job-outcomes.ts';
 import type { RunSecrets } from '../values/run-secrets.ts';
 import { secretInIdentity } from '../values/secret-in-identity.ts';
+import { judgeAcceptance } from './accepted-edits.ts';
 import { inStack, stackChanges, stackEffects, waitingHead, withUnknowns } from './changes/effects.ts';
 import { partlyScannedStack, scannedStack } from './changes/scan-result.ts';
 import { withPolicyBackend } from './job/backend.ts';
@@ -40,7 +42,7 @@ import {
 } from './job/job.ts';
 import { missingOutputs, storeStackOutputs, wantedOutputs } from './job/outputs.ts';
 import { failureProblem, lostProblem } from './job/problem.ts';
-import { blockedChanges, excludedResult, stackDrift, stackNames, stackResult } from './job/result.ts';
+import { blockedChanges, excludedResult, isOverridable, stackDrift, stackNames, stackResult } from './job/result.ts';
 import { runForPlan } from './job/run.ts';
 import { checkPlan, findOwnStack } from './state/check-plan.ts';
 import { planAppliedBy } from './state/entry.ts';
@@ -105,7 +107,7 @@ export async function planStack(
   const upstream = await pendingUpstream(job);
   const waitingOn = upstream.at(-1);
   if (waitingOn !== undefined) return { result: { ...(await waitingStack(job, stackOp, upstream)), waitingOn } };
-  const skipped = line.tool ? undefined : await skipIfUnchanged(job, resolved);
+  const skipped = line.tool || isAcceptRun(run, line.spec.id) ? undefined : await skipIfUnchanged(job, resolved);
   if (skipped) return skipped;
   // A preview of unmerged code must not lock others out of the stack.
   const lock = !isScan(run.kind) && !traitsOf(run).isUnmerged;
@@ -148,6 +150,10 @@ export async function planStack(
   // Another run may have changed the state or the ledger between the two reads.
   if (refused && isReadValid && !(await isReadValid()))
     return { result: { ...emptyResult, status: 'unchanged', ...toolResult, scanned: discardedScan } };
+  const isJudged = resolved.stack.cluster && !takesOver && (!refused || isOverridable(refused));
+  const judged =
+    isJudged && (await (isReadValid?.() ?? true)) && (await judgeAcceptance(job, resolved, outcome.plan, toolResult));
+  if (judged) return judged;
   if (refused) {
     const shown = blockedChanges(line.spec, resolved, outcome.plan, refused);
     return { result: { ...emptyResult, status: 'blocked', problem: refused, ...shown, ...toolResult } };

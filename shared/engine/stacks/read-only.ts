@@ -3,6 +3,7 @@ import type { JobOutcome } from '../../model/run/lines/line-result.ts';
 import { leaves } from '../../plan/resolve.ts';
 import { unselectedResult } from '../inspect/dashboard-selection.ts';
 import { secretInIdentity } from '../values/secret-in-identity.ts';
+import { openAcceptance } from './accepted-edits.ts';
 import { checkStackRunnable, stackRequest } from './job/job.ts';
 import { storeStackOutputs } from './job/outputs.ts';
 import { runForPlan } from './job/run.ts';
@@ -22,7 +23,8 @@ export async function readUnselectedStack(job: StackPlanContext, stackOp: StackO
   const ran = await runForPlan(job, line, stackRequest(job, resolved, { do: 'plan', lock: false, drift: false }));
   if ('later' in ran) return ran;
   if ('lost' in ran || ran.outcome.did !== 'planned') return { result: unselectedResult };
-  const { changes, outputs } = ran.outcome.plan;
+  const { changes, current, outputs: planned } = ran.outcome.plan;
+  const outputs = current && (await openAcceptance(job)) ? current : planned;
   const pending = new Set(changes.filter(({ type }) => type === 'output').map(({ address }) => address));
   const given = Object.fromEntries(Object.entries(outputs).filter(([name]) => !pending.has(`output.${name}`)));
   const stored = storeStackOutputs(ports, op, line.spec, given);

@@ -1,10 +1,20 @@
 import { answer } from '../../../test/support/harness/approvals.ts';
 import { createClusterHarness } from '../../../test/support/harness/clusters.ts';
-import type { Harness, HarnessOptions } from '../../../test/support/harness/harness.ts';
+import {
+  commitOf,
+  type Harness,
+  type HarnessOptions,
+  maintainer,
+  planPath,
+  repository,
+} from '../../../test/support/harness/harness.ts';
+import { newRunOf } from '../../../test/support/harness/stored-request.ts';
 import type { FakeRelease } from '../../../test/support/ports/fake-clusters.ts';
+import { startLineCommand } from '../../intake/requests/record-line-command.ts';
 import { ledgerLineOf } from '../../model/ledger/codec.ts';
 import type { Entry } from '../../model/ledger/entry.ts';
 import type { RunReport } from '../../model/run/report.ts';
+import { isoNow } from '../../time/timestamps.ts';
 
 type Command = Partial<Parameters<Harness['command']>[0]>;
 
@@ -16,11 +26,27 @@ export const prune = { intent: 'prune', options: { busy: 'fail', confirmed: true
 export function openScope(where: Command = preview, parts: HarnessOptions = {}) {
   const { harness, clusters } = createClusterHarness(parts);
   let count = 0;
-  async function command(more: Command = {}): Promise<RunReport> {
-    const id = await harness.command({ commit: `c${count}`, ...where, ...more });
+  const command = async (more: Command = {}): Promise<RunReport> =>
+    finish(await harness.command({ commit: `c${count}`, ...where, ...more }));
+  async function finish(id: string): Promise<RunReport> {
     await harness.quiet();
     for (let run = await harness.run(id); run.phase === 'awaiting';) run = await answer(harness, run);
     return harness.report(id);
+  }
+  /** Runs `drift accept` for a day. */
+  async function accept(line: string): Promise<RunReport> {
+    const ports = harness.world();
+    const target = {
+      intent: 'apply',
+      repository,
+      plan: { name: 'main', path: planPath },
+      environment: 'preview',
+      scope: 'main',
+      branch: 'x',
+    } as const;
+    const run = newRunOf({ ...target, options: { busy: 'fail' }, ...where, commit: commitOf(`c${count}`) });
+    const origin = { by: maintainer, start: ports.ids.fresh(), at: isoNow(ports.clock) };
+    return finish(await startLineCommand(ports, run, { verb: 'accept', line, until: '1d', reason: 'outage' }, origin));
   }
   function commit(lines: readonly object[], settings: Parameters<Harness['pull']>[3] = {}): string {
     harness.pull(7, `c${++count}`, lines, settings);
@@ -36,6 +62,7 @@ export function openScope(where: Command = preview, parts: HarnessOptions = {}) 
     clusters,
     releases,
     command,
+    accept,
     commit,
     apply,
     shop: (): FakeRelease => releases.get('web/shop') as FakeRelease,

@@ -109,6 +109,7 @@ const plan = z.object({
   values: values.optional(),
   saved: z.object({ bytes: z.base64(), sha256: z.string().regex(/^[0-9a-f]{64}$/) }).optional(),
   outputs,
+  current: outputs.optional(),
   version: text,
   unvalidated: text.optional(),
   stateOnly: z.array(text).optional(),

@@ -17,11 +17,16 @@ export interface ObjectEdit {
 export const importedAddresses = ({ changes }: Pick<StackPlan, 'changes'>): string[] =>
   changes.filter(({ actions }) => actions.includes('import')).map(({ address }) => address);
 
+export const editOf = ({ address, attributes = [] }: StackPlan['drift'][number]): ObjectEdit => ({
+  address,
+  paths: attributes.map(({ path }) => path),
+});
+
 /** The edits to fields that the line sets, except those that the policy ignores. @param stack the stack's key. */
 export function outsideEdits(stack: string, { drift }: StackPlan, { ignores = [] }: Permissions): ObjectEdit[] {
   return drift.flatMap((found) => {
-    const { address, status, attributes = [] } = withoutIgnored(found, stack, ignores).record;
-    return status === 'drifted' ? [{ address, paths: attributes.map(({ path }) => path) }] : [];
+    const { record } = withoutIgnored(found, stack, ignores);
+    return record.status === 'drifted' ? [editOf(record)] : [];
   });
 }
 

@@ -346,6 +346,8 @@ export interface StackPlan {
   readonly saved?: { readonly bytes: string; readonly sha256: string };
   /** Outputs that are known before anything is applied. */
   readonly outputs: Readonly<Record<string, StackOutput>>;
+  /** For a line in a cluster: its outputs if the plan is not applied. */
+  readonly current?: Readonly<Record<string, StackOutput>>;
   readonly version: string;
   /** Why the changes marked `unvalidated` are, such as "the namespace does not exist yet". */
   readonly unvalidated?: string;

@@ -24,11 +24,13 @@ export async function recordOverrideForRun(
   if (await readRun(writer.table, run)) return;
   const before = await readOverride(writer.table, scope, kind, line);
   const found = await readObserved(writer.table, scope, kind, line);
+  // An empty list says that the reported drift has been resolved.
+  const isReported = kind === 'lift' || found?.length !== 0;
   await writeOverride(writer, scope, start, {
     ...override,
     at: timestampAfter(before, override.at),
     for: run,
-    ...(found ? { found: [...found] } : {}),
+    ...(found && isReported ? { found: [...found] } : {}),
   });
 }
 

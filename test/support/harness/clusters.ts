@@ -6,7 +6,7 @@ import { putPolicy } from './approvals.ts';
 import { createHarness, type Harness, type HarnessOptions } from './harness.ts';
 import { stacksOn, withRoot } from './stacks.ts';
 
-const withHelm: OpRegistry = {
+export const withHelm: OpRegistry = {
   find: (adapter, op) => (adapter === 'helm' && op === 'release' ? release : withRoot.find(adapter, op)),
   adapters: () => [...withRoot.adapters(), 'helm'],
   ops: (adapter) => (adapter === 'helm' ? ['release'] : withRoot.ops(adapter)),
@@ -40,8 +40,13 @@ export function createClusterHarness(parts: HarnessOptions = {}): {
   readonly clusters: FakeClusters;
 } {
   const harness = createHarness('installation', { registry: withHelm, ...parts });
+  return { harness, clusters: clustersOn(harness) };
+}
+
+/** For a harness that was created with the registry `withHelm`. */
+export function clustersOn(harness: Harness): FakeClusters {
   stacksOn(harness);
   putClusterPolicy(harness);
   harness.secrets.set('KUBECONFIG', fakeKubeconfig('one'));
-  return { harness, clusters: fakeClusters(harness.bucket, harness.runner) };
+  return fakeClusters(harness.bucket, harness.runner);
 }

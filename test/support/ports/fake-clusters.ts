@@ -178,7 +178,7 @@ function driverOf(work: ToolWork, cluster: FakeCluster, newLineage: () => string
         ...about,
         address: addressOf(one),
         status,
-        ...(status === 'drifted' && { attributes: [{ path: 'data.value' }] }),
+        ...(status === 'drifted' && { attributes: [{ path: 'data.value', after: live }] }),
       };
     });
   }

@@ -56,12 +56,14 @@ export function planOf(session: Session, compared: Compared, version: string): S
   };
   const text = JSON.stringify(saved);
   const existing = declared.flatMap((one) => live.get(addressOf(one)) ?? []);
+  const released = [...compared.previous, ...removal.deleted].map((one) => live.get(addressOf(one)) ?? one);
   return {
     ...plan,
     ...listed,
     ...stateOf(records),
     saved: { bytes: Buffer.from(text).toString('base64'), sha256: sha256(text) },
     outputs: changes.length === 0 ? withRevision(session, readOutputs(session, existing)) : readOutputs(session, []),
+    current: withRevision(session, readOutputs(session, released)),
     version,
     ...(removal.kept.length > 0 && { kept: removal.kept }),
   };

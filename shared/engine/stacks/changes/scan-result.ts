@@ -11,6 +11,7 @@ import type { ShownChange } from '../../../model/op/resource.ts';
 import type { ShownValue } from '../../../model/op/value.ts';
 import { type IgnoreRule, withoutIgnored } from '../../../model/scan/ignored.ts';
 import type { ScannedLine, ScannedResource, StackScan } from '../../../model/scan/scanned-line.ts';
+import { formatUtc } from '../../../time/timestamps.ts';
 import { addressInStack, inStack, stackChanges, stackEffects, stackHeadEffect } from './effects.ts';
 
 /**
@@ -64,6 +65,32 @@ export function scannedStack(identity: Identity, plan: StackPlan, rules: readonl
       ...(head && hasFindings ? { head } : {}),
     },
   };
+}
+
+/** The scan of a line whose drift is accepted. It has no effects, because nothing of the line is applied. */
+export function acceptedStack(
+  identity: Identity,
+  plan: StackPlan,
+  accepted: NonNullable<ScannedResource['accepted']>,
+): ScannedLine {
+  const why = {
+    reason: 'filtered',
+    detail: `accepted until ${formatUtc(accepted.until)}, ${accepted.reason}`,
+  } as const;
+  const records = plan.drift.map((record): DriftFields => {
+    if (!hasDrifted(record)) return record;
+    const { attributes: _accepted, ...rest } = record;
+    return record.status === 'missing'
+      ? { ...rest, status: 'not-observed', unobserved: why }
+      : { ...rest, status: 'in-sync', attributesUnobserved: why };
+  });
+  const resources = plan.drift.filter(hasDrifted).map(({ address }) => ({
+    key: inStack(identity.key, address),
+    label: address,
+    address: addressInStack(identity, address),
+    accepted,
+  }));
+  return { looked: 'yes', resources, stack: summarizeDriftRecords(records, plan.version) };
 }
 
 /** What a tool had read before its plan failed. */

@@ -1,9 +1,15 @@
-/** Blocks a line in a cluster until a user adopts what exists, or reconciles an edit. */
+/** Blocks a line in a cluster until a user adopts what exists, or reconciles or accepts an edit. */
 
-import { commandOf } from '../../../advice/command.ts';
-import { advised, type Step } from '../../../errors/advice.ts';
+import { driftWays } from '../../../advice/sentences.ts';
+import { advised } from '../../../errors/advice.ts';
 import type { Problem } from '../../../errors/error.ts';
-import { blockingCause, importedAddresses, outsideEdits, type Permissions } from '../../../iac/kubernetes/blocking.ts';
+import {
+  blockingCause,
+  importedAddresses,
+  type ObjectEdit,
+  outsideEdits,
+  type Permissions,
+} from '../../../iac/kubernetes/blocking.ts';
 import { definedFields } from '../../../json/defined-fields.ts';
 import type { StackPlan } from '../../../model/iac/tool-work.ts';
 import { stackEntryOf } from '../../../model/kinds/stack.ts';
@@ -56,7 +62,8 @@ export function refusalFor(
   cause: string | undefined,
 ): Problem | undefined {
   if (cause === 'adopt-required') return adoptRequired(job, resolved, importedAddresses(plan));
-  if (cause === 'drift-changed') return driftChanged(job, resolved, plan);
+  if (cause === 'drift-changed')
+    return driftChanged(job, resolved, outsideEdits(resolved.identity.key, plan, permissionsOf(job, resolved)));
   if (cause !== 'nothing-to-adopt') return undefined;
   return { code: 'NOTHING_TO_ADOPT', message: `Line ${job.line.spec.id} has nothing to adopt.` };
 }
@@ -89,22 +96,30 @@ export function adoptRequired(
 
 const mostPaths = 5;
 
-function driftChanged(job: Context, resolved: ResolvedStack, plan: StackPlan): Problem {
-  const { id } = job.line.spec;
-  const { key } = resolved.identity;
-  const edits = outsideEdits(key, plan, permissionsOf(job, resolved));
+/** @param edits a deleted object has no paths. */
+export function driftChanged(
+  { run, line }: Pick<Context, 'run' | 'line'>,
+  { identity }: ResolvedStack,
+  edits: readonly ObjectEdit[],
+): Problem {
+  const { id } = line.spec;
   const named = edits.map(({ address, paths }) => {
     const shown = [...paths.slice(0, mostPaths), ...(paths.length > mostPaths ? ['…'] : [])];
     return paths.length === 0 ? address : `${address} (${shown.join(', ')})`;
   });
-  const reconcile: Step = { verb: 'reconcile', line: id, scope: stepScope(job.run), to: 'overwrite them' };
+  const scope = stepScope(run);
   return {
     code: 'DRIFT_CHANGED',
     message: `Line ${id} would overwrite changes made outside Lockkeeper: ${listAddresses(named)}.`,
     ...advised(
       'To keep them, set the same values in the repository. If a controller sets them, list them in the line’s `controller_fields`.',
-      reconcile,
+      { verb: 'reconcile', line: id, scope, to: 'overwrite them' },
+      { verb: 'accept', line: id, scope, to: 'keep them for now and release only the other lines' },
     ),
-    details: { line: id, key: inStack(key, edits[0]?.address ?? ''), ways: { reconcile: commandOf(reconcile) } },
+    details: {
+      line: id,
+      key: inStack(identity.key, edits[0]?.address ?? ''),
+      ways: driftWays(false, { ...scope, line: id }),
+    },
   };
 }

@@ -8,6 +8,7 @@ import type { LineResult } from '../../../model/run/lines/line-result.ts';
 import type { LineSpec } from '../../../model/run/lines/line-spec.ts';
 import type { Ports } from '../../../runtime/ports.ts';
 import { listed } from '../../../text/quoted.ts';
+import type { InspectContext } from '../../inspect/ownership/context.ts';
 import { registerOutput } from '../../values/encrypted-outputs.ts';
 import { hasConsumers } from '../../values/outputs.ts';
 
@@ -56,6 +57,29 @@ export function storeStackOutputs(
     secret: Object.keys(secret).length > 0 && hasConsumers(line) ? secret : undefined,
     missing: (asStackSpec(line)?.links?.usedOutputs ?? names).filter((name) => !hasValue(name)),
     tooLarge: names.filter((name) => hasValue(name) && !given.some(([is]) => is === name)),
+  };
+}
+
+/** The outputs of a stack that is not applied. One that it lacks blocks only the lines that use it. @param why completes "line app is …". */
+export function currentOutputs(
+  { ports, op, line: { spec } }: Pick<InspectContext, 'ports' | 'op' | 'line'>,
+  found: Readonly<Record<string, StackOutput>>,
+  { why, hint }: { readonly why: string; readonly hint: string },
+): Pick<StoredStackOutputs, 'secret'> & {
+  readonly result: Pick<LineResult, 'outputs' | 'structured' | 'unavailable'>;
+} {
+  const { result, secret, missing, tooLarge } = storeStackOutputs(ports, op, spec, found);
+  const unavailable = [...missing, ...tooLarge].map((name): [string, Problem] => [
+    name,
+    {
+      code: 'OUTPUT_UNAVAILABLE',
+      message: `The output \`${spec.id}.${name}\` cannot be read, because line ${spec.id} is ${why}.`,
+      hint,
+    },
+  ]);
+  return {
+    result: { ...result, ...(unavailable.length > 0 && { unavailable: Object.fromEntries(unavailable) }) },
+    secret,
   };
 }
 

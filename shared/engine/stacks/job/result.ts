@@ -37,7 +37,7 @@ import type { InspectContext } from '../../inspect/ownership/context.ts';
 import { emptyResult } from '../../values/job-outcomes.ts';
 import { inStack, stackChanges } from '../changes/effects.ts';
 import { type ResolvedStack, requireToolPorts, stackLabel } from './job.ts';
-import { storeStackOutputs } from './outputs.ts';
+import { currentOutputs } from './outputs.ts';
 import { mostAddresses, partialApplyNotes, toolOutputStep } from './problem.ts';
 
 /** Stores the tool output and returns the fields common to all stack results. */
@@ -120,15 +120,20 @@ export function stackNames(
   return [{ identity: identityHash(identity), label: stackLabel(stack), ...use }, ...state];
 }
 
+export const isOverridable = ({ code }: Problem): boolean => code === 'DRIFT_CHANGED' || code === 'ADOPT_REQUIRED';
+
 /** A line that waits for `adopt` or `reconcile` shows what that would change. */
 export function blockedChanges(
   line: Parameters<typeof stackDrift>[0],
   { identity: { key } }: ResolvedStack,
   plan: StackPlan,
-  { code }: Problem,
+  problem: Problem,
 ): Partial<Pick<LineResult, 'changes' | 'drift'>> {
-  if (code !== 'DRIFT_CHANGED' && code !== 'ADOPT_REQUIRED') return {};
-  return { changes: stackChanges(key, plan), drift: code === 'DRIFT_CHANGED' ? stackDrift(line, key, plan) : [] };
+  if (!isOverridable(problem)) return {};
+  return {
+    changes: stackChanges(key, plan),
+    drift: problem.code === 'DRIFT_CHANGED' ? stackDrift(line, key, plan) : [],
+  };
 }
 
 /** Drift items for stack resources that differ from the tool's state. An approver still sees an ignored edit that the plan overwrites. */
@@ -178,29 +183,22 @@ export function stackDrift(
 export const exclusionText = ({ message }: ToolFailure): string => `excluded ${foreignText(message)}`;
 
 export function excludedResult(
-  { ports, run, line, op, ledger }: InspectContext,
+  job: InspectContext,
   resolved: ResolvedStack,
   failure: ToolFailure,
   toolResult: StackPart,
 ): JobOutcome {
+  const { run, line, ledger } = job;
   const { id } = line.spec;
   const why = exclusionText(failure);
-  const stored = storeStackOutputs(ports, op, line.spec, failure.planned?.outputs ?? {});
-  const unavailable = [...stored.missing, ...stored.tooLarge].map((name): [string, Problem] => [
-    name,
-    {
-      code: 'OUTPUT_UNAVAILABLE',
-      message: `The output \`${id}.${name}\` cannot be read, because line ${id} is ${why}.`,
-      hint: 'Remove the exclusion, or the reference to this output.',
-    },
-  ]);
+  const hint = 'Remove the exclusion, or the reference to this output.';
+  const stored = currentOutputs(job, failure.planned?.outputs ?? {}, { why, hint });
   return {
     result: {
       ...emptyResult,
       status: 'unchanged',
       ...stored.result,
       notes: { [excludedStackNote]: `${foreignText(failure.message)}, so it was neither planned nor applied` },
-      ...(unavailable.length > 0 && { unavailable: Object.fromEntries(unavailable) }),
       names: stackNames(resolved, false, stackEntryOf(ledger, resolved.identity) !== undefined),
       ...toolResult,
       ...(isScan(run.kind) && { scanned: notScanned(id, why) }),

@@ -115,6 +115,7 @@ export async function planRelease(release: Release, inputs?: Inputs, earlier?: S
     latest && inputs && changes.length === 0
       ? withRevision(readOutputs(release, live), stateOf(revisions))
       : readOutputs(release, []);
+  const released = compared.objects.flatMap(({ previous, live }) => (previous ? (live ?? previous) : []));
   const described = inputs && changes.length > 0 && !rollsBack ? describeHooks(job, compared) : {};
   const hooks = described.hooks ?? (changes.length > 0 ? compared.hooks : []);
   const diffs = [compared.plan.diff, releaseDiff(release, changes, latest, inputs), described.diff];
@@ -123,6 +124,7 @@ export async function planRelease(release: Release, inputs?: Inputs, earlier?: S
     ...stateOf(revisions),
     changes,
     outputs,
+    current: withRevision(readOutputs(release, released), stateOf(revisions)),
     saved: { bytes: bytes.toString('base64'), sha256: sha256(bytes) },
     ...described,
     ...(job.work.diff && { diff: diffs.filter(Boolean).join('\n\n') }),
