@@ -58,6 +58,8 @@ export interface WorkerPorts extends BasePorts {
   /** Local and CI runs only: a `fetch` that also reaches the run's private hosts. */
   readonly fetchFor?: (run: Run) => Fetch;
   readonly keys: Keys;
+  /** The state is the review role's copy, without fingerprints and ciphertexts. `keys` serve only this run. */
+  readonly keyless?: true;
   /** Runs tool jobs (P9). */
   readonly tools?: ToolRunner;
   /** Reads the migration tables of a preview's parent database. */

@@ -5,6 +5,7 @@ import { say, spellProblem } from '../../../shared/advice/sentences.ts';
 import { codes } from '../../../shared/errors/codes.ts';
 import type { Problem } from '../../../shared/errors/error.ts';
 import { definedFields } from '../../../shared/json/defined-fields.ts';
+import { keylessReasons } from '../../../shared/model/run/keyless.ts';
 import type { RunReport } from '../../../shared/model/run/report.ts';
 import { privateHostDeferral } from '../../../shared/policy/authorize/private-hosts.ts';
 import { renderTerminal } from '../../../shared/render/terminal/terminal.ts';
@@ -91,10 +92,12 @@ function noLinesHint({ kind, status, lines, plan, environment }: RunReport, { co
   return wrapLines(`To release something here, add a line with ${where} to ${plain(plan.path)}.\n`, columns);
 }
 
+const despitePolicy: readonly (string | undefined)[] = [privateHostDeferral, ...Object.values(keylessReasons)];
+
 /** A merge preview leaves out the lines for which the policy gives it no access. */
 const deferredHint = ({ lines }: RunReport): string =>
   lines.some(
-    ({ waitingFor, notes }) => waitingFor === 'the merge' && notes?.['planned after merge'] !== privateHostDeferral,
+    ({ waitingFor, notes }) => waitingFor === 'the merge' && !despitePolicy.includes(notes?.['planned after merge']),
   )
     ? 'To plan more before the merge, set `plan_on_pull_request`, `read_credentials` or `read_secrets` in lockkeeper.yaml on the default branch.\n'
     : '';

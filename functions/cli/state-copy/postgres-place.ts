@@ -20,7 +20,7 @@ import { createLocalStore } from '../backends/local/state/store.ts';
 import { type KeySecrets, nextStateValue, parseStateKey } from '../backends/state-key.ts';
 import { resolveCheckout } from '../checkout/release.ts';
 import { parseStateSecret } from '../checkout/state-secret.ts';
-import { stateAccessIn } from '../checkout/state-variables.ts';
+import { refuseReviewRole, stateAccessIn } from '../checkout/state-variables.ts';
 import type { Context } from '../model/context.ts';
 import type { Target } from '../model/input.ts';
 import { keysOfPart, withPreviousKeys } from './carry-keys.ts';
@@ -48,6 +48,7 @@ export async function openPostgresPlace(prefix: string, use: PlaceUse, context: 
     for (const database of opened) await database.close();
   }
   async function connect(variable: string, hint: string): Promise<PostgresDatabase> {
+    refuseReviewRole(environment, variable);
     const { url } = stateAccessIn(environment, variable);
     if (!url) throw usageError(`${variable}_URL is not set, nor is ${variable}.`, hint);
     // Masking the whole URL would also hide the host and the database, which the result names.

@@ -49,6 +49,8 @@ async function whyHeld(ports: Ports, run: Run, document: PlanDocument): Promise<
   const held = bindingHolds(run, holds).find(isActive);
   if (held) return `it was planned while ${held.environment} was held`;
   if (await isOfRejectedPullRequest(ports, run, holds)) return 'its pull request was rejected';
+  if (ports.keyless && holds.some(({ refused }) => refused.length > 0))
+    return 'only production’s key can tell whether it repeats a change that was rejected or undone';
   // mutation-point: gate.rolled-back-code
   const code = (await rolledBackCode(ports, run, document, holds)).find(needsPerson);
   if (code) return codeObjection(code);

@@ -1,3 +1,4 @@
+import { keylessReasons } from '../../model/run/keyless.ts';
 import type { JobOutcome, LineResult } from '../../model/run/lines/line-result.ts';
 import { isScan, rollbackOf } from '../../model/run/purpose/purpose.ts';
 import { traitsOf } from '../../model/run/purpose/purpose-traits.ts';
@@ -31,9 +32,27 @@ import type { ReadValidityCheck } from './scope-activity.ts';
 /** Reads the line's resources and compares them with the plan. @param isReadValid passed by scans only. */
 export async function planResources(job: PlanJob, isReadValid?: ReadValidityCheck): Promise<JobOutcome> {
   const inspection = await inspect(job);
-  if (traitsOf(job.run).hasReadOnlyAccess && inspection.refusal?.code === 'OUTPUT_UNAVAILABLE')
+  const lacksOutputs = traitsOf(job.run).hasReadOnlyAccess || job.ports.keyless;
+  if (lacksOutputs && inspection.refusal?.code === 'OUTPUT_UNAVAILABLE')
     return plannedAfterMerge('it needs a one-time output');
-  return toJobResult(job, inspection, await (isReadValid?.() ?? true));
+  const planned = await toJobResult(job, inspection, await (isReadValid?.() ?? true));
+  return job.ports.keyless ? withoutKeys(planned, inspection) : planned;
+}
+
+/** A recorded resource is judged by its fingerprints, unless it can be read whole and matches the plan. */
+function withoutKeys(planned: JobOutcome, { resources }: Inspection): JobOutcome {
+  const recorded = resources.flatMap(({ change, ownership }) =>
+    ownership.entry || ownership.owner.by === 'other' ? change : [],
+  );
+  if (recorded.some(({ unreadable, unread }) => unreadable || unread?.length))
+    return plannedAfterMerge(keylessReasons.hidden);
+  const differs = resources.some(
+    ({ change, live, ownership }) => ownership.entry && live && change.kind !== 'unchanged',
+  );
+  if (!differs || !('result' in planned) || planned.result.problem || planned.result.waitingFor) return planned;
+  const { result } = planned;
+  const notes = { ...result.notes, 'planned after merge': keylessReasons.differs };
+  return { ...planned, result: { ...result, status: 'pending', waitingFor: 'the merge', notes } };
 }
 
 async function toJobResult(job: PlanJob, found: Inspection, isReadValid: boolean): Promise<JobOutcome> {

@@ -3,7 +3,7 @@ import { stackTool } from '../../iac/stack-tools.ts';
 import type { StateFacts } from '../../model/iac/state-facts.ts';
 import { isJobOpen, type ToolRecord } from '../../model/iac/tool-record.ts';
 import { isStackEntry, stackEntryOf } from '../../model/kinds/stack.ts';
-import type { StackEntry, StackRecord } from '../../model/ledger/stack-entry.ts';
+import type { StackBaseline, StackEntry, StackRecord } from '../../model/ledger/stack-entry.ts';
 import type { StackOp } from '../../model/op/kinds.ts';
 import { asKind } from '../../model/op/line-kind.ts';
 import type { JobOutcome } from '../../model/run/lines/line-result.ts';
@@ -43,7 +43,7 @@ import { withEditsLeft } from './state/known-edits.ts';
 import { lastApplyOf, recordNoWrites, type StackApplyContext, saveEntry } from './state/record.ts';
 import { relyingScopes, stackInUse } from './state/relying-scopes.ts';
 import { isAppliedUpstream, isPlannedBeforeUpstream } from './upstream.ts';
-import { isWatched, skipIfUnchanged } from './when-changed.ts';
+import { isWatched, skipIfUnchanged, withKeylessPart } from './when-changed.ts';
 
 /**
  * Applies one stack line. The tool job outlives this function, so each invocation resumes from stored state (P9): claim the stack, mark its
@@ -71,7 +71,7 @@ async function startApply(job: StackApplyContext): Promise<JobOutcome> {
   if (approved?.length === 0 && isAppliedUpstream(job, stackEntryOf(job.ledger, identity))) return outputsOnly(job);
   const isDone = approved !== undefined && (approved.length === 0 || isApplied(job, approved));
   const skipped = approved && !isDone ? undefined : await skipIfUnchanged(job, resolved);
-  if (skipped) return recordRelease(job).then(() => skipped);
+  if (skipped) return recordRelease(job, (baseline) => withKeylessPart(job, resolved, baseline)).then(() => skipped);
   const hasDependents = line.spec.dependants.length > 0;
   if (isDone && !hasDependents && isRecorded(job)) {
     await recordRelease(job);
@@ -220,7 +220,10 @@ async function answerJob(job: StackApplyContext): Promise<void> {
  * Records a release that runs no tool, because a destroy has to see its commit and variables: `prevent_destroy` plans no change. Repeating a
  * release writes nothing, so that it does not make other approvals stale.
  */
-async function recordRelease(job: StackApplyContext): Promise<void> {
+async function recordRelease(
+  job: StackApplyContext,
+  renew = async (baseline: StackBaseline) => baseline,
+): Promise<void> {
   const { ports, resolved, guard } = job;
   const entry = stackEntryOf(job.ledger, resolved.identity) as StackEntry;
   if (isTargeted(job.run, job.line.spec.id) || isReleased(job, entry)) return;
@@ -232,7 +235,7 @@ async function recordRelease(job: StackApplyContext): Promise<void> {
     ...encryptFormerSecrets(job, resolved),
     ...(found && { observed: observedState(job, found) }),
     ...(found?.values && { values: found.values }),
-    ...(baseline && { baseline: { commit: stack.commit, ...baseline } }),
+    ...(baseline && { baseline: { commit: stack.commit, ...(await renew(baseline)) } }),
   };
   await relistState(job, found);
   guard.beforeWrite(ports.timing.storeTimeout);

@@ -3,11 +3,12 @@
 import { together } from '../../async/together.ts';
 import { stackTool } from '../../iac/stack-tools.ts';
 import { canonicalJson } from '../../json/canonical-json.ts';
+import { sha256 } from '../../json/sha256.ts';
 import type { ToolRecord } from '../../model/iac/tool-record.ts';
 import type { StackOutput } from '../../model/iac/tool-work.ts';
 import { describeEntry } from '../../model/kinds/entry-kinds.ts';
 import { asStackSpec, stackEntryOf, stackOutputsContext, stackPart } from '../../model/kinds/stack.ts';
-import type { StackBaseline } from '../../model/ledger/stack-entry.ts';
+import type { KeylessBaseline, StackBaseline } from '../../model/ledger/stack-entry.ts';
 import type { StackLine } from '../../model/op/kinds.ts';
 import { isValue, type Resolved, shownValueOf } from '../../model/op/value.ts';
 import type { JobOutcome } from '../../model/run/lines/line-result.ts';
@@ -15,12 +16,14 @@ import { isScan } from '../../model/run/purpose/purpose.ts';
 import { traitsOf } from '../../model/run/purpose/purpose-traits.ts';
 import { skippedStackNote } from '../../model/run/report.ts';
 import { isDashboardRun, reconciles } from '../../model/run/run.ts';
+import { leaves } from '../../plan/resolve.ts';
 import { encrypt, encryptionKeyIdOf, tryDecrypt } from '../../secrets/encryption.ts';
 import { compareFingerprints, type Fingerprint, fingerprint } from '../../secrets/fingerprint.ts';
 import { readClaim } from '../../store/lease/claim.ts';
 import { readLedgerLine } from '../../store/ledger/ledger-line.ts';
 import type { InspectContext } from '../inspect/ownership/context.ts';
 import { emptyResult } from '../values/job-outcomes.ts';
+import { hasConsumers } from '../values/outputs.ts';
 import { type ResolvedStack, type StackContext, secretVariables } from './job/job.ts';
 import { missingOutputs, type StoredStackOutputs, storeStackOutputs, wantedOutputs } from './job/outputs.ts';
 import { stackNames } from './job/result.ts';
@@ -51,39 +54,53 @@ export async function createBaseline(
     ),
   );
   if (Buffer.byteLength(outputs) > maxOutputBytes) return undefined;
+  const { digest, ...fingerprints } = await fingerprintInputs(job, resolved, record);
   return {
-    ...(await fingerprintInputs(job, resolved, record)),
+    ...fingerprints,
+    ...keylessPart(job, digest, outputs),
     sealed: encrypt(job.ports.keys.sealing, outputs, stackOutputsContext(resolved.identity)),
   };
 }
 
+/** Only production's side of a database can have a review role. @param outputs the baseline's, before encryption. */
+function keylessPart({ ports }: Context, inputs: string | undefined, outputs: string): Pick<StackBaseline, 'keyless'> {
+  if (inputs === undefined || ports.table.otherSide?.side !== 'preview') return {};
+  const shown = Object.entries<StackOutput>(JSON.parse(outputs)).map(([name, output]) => [
+    name,
+    output.sensitive ? { value: null, sensitive: true } : output,
+  ]);
+  return { keyless: { inputs, outputs: JSON.stringify(Object.fromEntries(shown)) } };
+}
+
+/** Completes a baseline of an earlier version. Call it only for a stack that {@link skipIfUnchanged} has skipped. */
+export async function withKeylessPart(
+  job: Context,
+  resolved: ResolvedStack,
+  baseline: StackBaseline,
+): Promise<StackBaseline> {
+  const { ports, ledger } = job;
+  const outputs = tryDecrypt(ports.keys.sealing, baseline.sealed, stackOutputsContext(resolved.identity));
+  if (baseline.keyless || outputs === undefined || !ledger?.external) return baseline;
+  const { digest } = await fingerprintInputs(job, resolved, ledger.external);
+  return { ...baseline, ...keylessPart(job, digest, outputs) };
+}
+
 /** The line's result with the recorded outputs, or undefined if the tool has to run. */
 export async function skipIfUnchanged(job: Context, resolved: ResolvedStack): Promise<JobOutcome | undefined> {
-  const { ports, run, scope, line, op, ledger } = job;
+  const { ports, run, scope, line, ledger } = job;
   const entry = stackEntryOf(ledger, resolved.identity);
   // Only an apply clears the orphan mark of a restored line. Until then, a prune would destroy the stack.
   const applied = entry?.orphan ? undefined : entry?.record;
   if (!isWatched(resolved) || needsLiveState(job) || !applied?.baseline || !ledger?.external) return undefined;
-  const { inputs, withoutSecrets, sealed } = applied.baseline;
   const [current, claim] = await together([
     fingerprintInputs(job, resolved, ledger.external),
     readClaim(ports, resolved.identity),
   ]);
-  const isSame = compareFingerprints(inputs, current.inputs) === 'same';
-  // A pull request cannot change a secret's value.
-  const isSameForMerge =
-    traitsOf(run).hasReadOnlyAccess &&
-    withoutSecrets &&
-    compareFingerprints(withoutSecrets, current.withoutSecrets) === 'same';
-  if (!(isSame || isSameForMerge) || claim?.scope !== scope || claim.line !== line.spec.id) return undefined;
-  if (encryptionKeyIdOf(sealed) !== ports.keys.sealing.id) return undefined;
-  const outputs = tryDecrypt(ports.keys.sealing, sealed, stackOutputsContext(resolved.identity));
-  if (outputs === undefined) return undefined;
-  const stored = storeStackOutputs(ports, op, line.spec, JSON.parse(outputs));
-  if (missingOutputs(stored)) return undefined;
-  // A recorded output may hold a secret that the preview was not given.
-  // mutation-point: merge-preview.recorded-outputs
-  if (!isSame && stored.secret) return undefined;
+  if (claim?.scope !== scope || claim.line !== line.spec.id) return undefined;
+  const stored = ports.keyless
+    ? keylessOutputs(job, applied.baseline.keyless, current)
+    : sealedOutputs(job, resolved, applied.baseline, current);
+  if (!stored || missingOutputs(stored)) return undefined;
   // An earlier round of this run may have applied it.
   const notes =
     ledger.external.run === run.id
@@ -106,9 +123,52 @@ export async function skipIfUnchanged(job: Context, resolved: ResolvedStack): Pr
   };
 }
 
+/** Undefined unless the inputs are those of the baseline. */
+function sealedOutputs(
+  { ports, run, line, op }: Context,
+  { identity }: ResolvedStack,
+  { inputs, withoutSecrets, sealed }: StackBaseline,
+  current: CurrentInputs,
+): StoredStackOutputs | undefined {
+  const isSame = compareFingerprints(inputs, current.inputs) === 'same';
+  // A pull request cannot change a secret's value.
+  const isSameForMerge =
+    traitsOf(run).hasReadOnlyAccess &&
+    withoutSecrets &&
+    compareFingerprints(withoutSecrets, current.withoutSecrets) === 'same';
+  if (!(isSame || isSameForMerge) || encryptionKeyIdOf(sealed) !== ports.keys.sealing.id) return undefined;
+  const outputs = tryDecrypt(ports.keys.sealing, sealed, stackOutputsContext(identity));
+  if (outputs === undefined) return undefined;
+  const stored = storeStackOutputs(ports, op, line.spec, JSON.parse(outputs));
+  // A recorded output may hold a secret that the preview was not given.
+  // mutation-point: merge-preview.recorded-outputs
+  if (!isSame && stored.secret) return undefined;
+  return stored;
+}
+
+/** Like {@link sealedOutputs}. A sensitive output that another line uses counts as missing, so the tool reads it from its state. */
+function keylessOutputs(
+  { ports, line, op }: Context,
+  baseline: KeylessBaseline | undefined,
+  { digest }: CurrentInputs,
+): StoredStackOutputs | undefined {
+  if (baseline === undefined || baseline.inputs !== digest) return undefined;
+  const recorded: Record<string, StackOutput> = JSON.parse(baseline.outputs);
+  const stored = storeStackOutputs(ports, op, line.spec, recorded);
+  const withheld = Object.keys(recorded).filter((name) => recorded[name]?.sensitive);
+  const outputs = { ...stored.result.outputs, ...Object.fromEntries(withheld.map((name) => [name, null])) };
+  const missing = stored.missing.filter((name) => hasConsumers(line.spec) || !withheld.includes(name));
+  return { ...stored, result: { ...stored.result, outputs }, missing };
+}
+
 function needsLiveState({ run, line }: Context): boolean {
   const isAddressed = asStackSpec(line.spec)?.settings.targeting !== undefined;
   return isScan(run.kind) || isDashboardRun(run) || reconciles(run, line.spec.id) || isAddressed;
+}
+
+interface CurrentInputs extends Required<Pick<StackBaseline, 'inputs' | 'withoutSecrets'>> {
+  /** Of the same text as `withoutSecrets`, without a key. Undefined if it would let someone test a guess at a secret. */
+  readonly digest: string | undefined;
 }
 
 /** @param lastJob the line's latest job that could write. Its record is saved before it starts, so any later apply or destroy voids the baseline. */
@@ -116,7 +176,7 @@ async function fingerprintInputs(
   job: Context,
   { stack, given }: ResolvedStack,
   lastJob: ToolRecord,
-): Promise<Required<Pick<StackBaseline, 'inputs' | 'withoutSecrets'>>> {
+): Promise<CurrentInputs> {
   const { watched, env, planRole, applyRole, clouds } = given;
   const [upstream, versions] = await together([upstreamWrites(job), toolVersions(job, stack)]);
   const inputs = {
@@ -133,7 +193,9 @@ async function fingerprintInputs(
   };
   const of = (value: object): Fingerprint => fingerprint(job.ports.keys.fingerprint, canonicalJson(value));
   const shown = { ...inputs, stack: [stack.root, withSecretsByAddress(job.params)], environment: env };
-  return { inputs: of(inputs), withoutSecrets: of(shown) };
+  const isPlain = leaves(job.params).every(({ value }) => shownValueOf(value).state !== 'sensitive');
+  const digest = isPlain ? sha256(canonicalJson(shown)) : undefined;
+  return { inputs: of(inputs), withoutSecrets: of(shown), digest };
 }
 
 function withSecretsByAddress(node: Resolved): unknown {

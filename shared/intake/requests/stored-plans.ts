@@ -50,7 +50,10 @@ async function describe(ports: StatePorts, address: ScopeAddress, head: Item): P
   const mayBeShared = ledger?.some(({ entries }) => entries.some(isOrphan)) === true;
   const active = !ledger || lines.length > 0 || head['openRuns'] !== undefined;
   const hasReceipt = head['receipt'] !== undefined;
-  return { name: address.plan, paths: await appliedPaths(ports, address, mayBeShared), lines, active, hasReceipt };
+  // The review role reads no receipts. Its copy of the head names the file instead.
+  const { appliedFile } = head;
+  const paths = typeof appliedFile === 'string' ? [appliedFile] : await appliedPaths(ports, address, mayBeShared);
+  return { name: address.plan, paths, lines, active, hasReceipt };
 }
 
 const maxReceiptsRead = 50;

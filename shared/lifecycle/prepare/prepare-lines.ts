@@ -59,6 +59,7 @@ import { protectedByPolicy } from '../plan/protected-by-policy.ts';
 import { coverageOf, promotionWarnings, secretInSelection } from '../plan/select-lines.ts';
 import { carryFailures } from './carry-failures.ts';
 import { describeRelease } from './describe-release.ts';
+import { deferredForKeys } from './keyless-lines.ts';
 import { withVerification } from './order-verification.ts';
 import { withPreflight } from './preflight.ts';
 import { withRunSource } from './run-source.ts';
@@ -93,7 +94,11 @@ export async function prepareLines(
   // Another environment's job may run a verification, which must not take that job's credentials (P15).
   const unread = new Set(hasPurpose(run, 'verification') ? loaded.leftOut?.map(({ id }) => id) : []);
   const entries = ledger.flatMap(({ line, entries }) => (unread.has(line) ? [] : entries));
-  const deferred = new Map([...deferredLines(ports, run, loaded), ...deferredForHosts(ports, run, loaded)]);
+  const deferred = new Map([
+    ...(await deferredForKeys(ports, run, loaded)),
+    ...deferredLines(ports, run, loaded),
+    ...deferredForHosts(ports, run, loaded),
+  ]);
   const inspected = loaded.lines.filter(({ id }) => !deferred.has(id));
   const others = lease ? entries : rehearsalAccounts({ ports, run, loaded });
   const secrets = await secretsFor(ports, run, inspected, loaded.policy, others);

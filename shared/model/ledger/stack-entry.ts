@@ -39,6 +39,15 @@ export interface StackBaseline {
   readonly commit?: string;
   /** The line's outputs, encrypted with the long-lived key. */
   readonly sealed: string;
+  readonly keyless?: KeylessBaseline;
+}
+
+/** The part of a baseline that PostgreSQL's review role reads. */
+export interface KeylessBaseline {
+  /** SHA-256 of the inputs without the values of secrets. */
+  readonly inputs: string;
+  /** The line's outputs as JSON. A sensitive one has no value. */
+  readonly outputs: string;
 }
 
 /** An apply that may have created resources without saving them in the state. */

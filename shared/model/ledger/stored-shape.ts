@@ -151,7 +151,10 @@ const stack = record(stackHas, {
   state: stateVersion,
   values: record({ key: text, lineage: text, digests: text }, { serial: number, coarse: flag }),
   applied: text,
-  baseline: record({ inputs: fingerprint, sealed }, { withoutSecrets: fingerprint, commit: text }),
+  baseline: record(
+    { inputs: fingerprint, sealed },
+    { withoutSecrets: fingerprint, commit: text, keyless: record({ inputs: text, outputs: text }) },
+  ),
   begun: flag,
   before: record(stackHas, stackMayHave),
   fresh: flag,

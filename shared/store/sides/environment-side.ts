@@ -1,6 +1,6 @@
 /** Which role may act on an environment (P16). An environment stays with the side that has its ledger. */
 
-import { advised } from '../../errors/advice.ts';
+import { type Advice, advised, type Step } from '../../errors/advice.ts';
 import { adviceOf, codedError, type LockkeeperError, type Problem } from '../../errors/error.ts';
 import type { Run } from '../../model/run/run.ts';
 import { alwaysProtected } from '../../policy/policy.ts';
@@ -16,6 +16,8 @@ export interface EnvironmentUse {
   /** By the current policy. */
   readonly isProtected: boolean;
   readonly access: 'read' | 'remove' | 'write';
+  /** The command only plans. */
+  readonly isPlan?: boolean;
 }
 
 /** On production's side: the environment's ledger is there, whatever the policy says later. */
@@ -55,7 +57,7 @@ export async function sideRefusal(table: Table, use: EnvironmentUse): Promise<Lo
   if (isHeld && !isProtected) return ledgerIsWithProduction(environment);
   // mutation-point: sides.refuse-preview-role
   if (!isProtected || (!isHeld && use.access !== 'write' && (await hasScopeIn(table, use)))) return undefined;
-  return wrongRole(`${environment} is protected`, 'production');
+  return wrongRole(`${environment} is protected`, 'production', ...(use.isPlan ? planWithReviewRole : []));
 }
 
 const hasScopeIn = async (table: Table, { repository, environment }: EnvironmentUse): Promise<boolean> =>
@@ -63,11 +65,21 @@ const hasScopeIn = async (table: Table, { repository, environment }: Environment
     ({ address }) => (address as ScopeAddress | undefined)?.environment === environment,
   );
 
-const wrongRole = (why: string, side: string): LockkeeperError =>
+export const createReviewRoleStep: Step = {
+  verb: 'state-init',
+  flags: { 'review-role': true },
+  when: 'If nobody has review.secret yet',
+  how: 'as the database’s administrator',
+};
+
+const planWithReviewRole: Advice = ['To plan without production’s secret, use review.secret.', createReviewRoleStep];
+
+const wrongRole = (why: string, side: string, ...more: Advice): LockkeeperError =>
   codedError(
     'STATE_ROLE',
     `${why}, so its state belongs to the ${side} role. This command has the other one’s secret.`,
     `Set LOCKKEEPER_STATE to the text of ${side}.secret, or use the two variables in ${side}.env.`,
+    ...more,
   );
 
 export const ledgerIsWithPreviews = (environment: string): LockkeeperError =>

@@ -125,6 +125,8 @@ async function branchPlanNotes(
     code: 'MERGE_PREVIEW',
     message: `This is what merging ${quoted(branch)} into ${base} would change in ${environment}${limits}.`,
   };
+  // The review role plans the default branch itself in the same way.
+  if (branch === base) return [];
   const tip = isMerged ? undefined : await codeHost.defaultTip(repository);
   const relation = tip === undefined ? 'same' : await codeHost.ancestry(repository, commit, tip);
   if (relation !== 'behind' && relation !== 'diverged') return [preview];
@@ -142,7 +144,7 @@ async function reviewSettings(
   { policy, onFailure }: LoadedPlan,
   protects: readonly string[],
 ): Promise<RunSettings> {
-  if (!traitsOf(run).hasReadOnlyAccess || !reviewsOnce(policy, protects)) return {};
+  if (!traitsOf(run).hasReadOnlyAccess || ports.keyless || !reviewsOnce(policy, protects)) return {};
   const state = ledgerVersions(await readLedger(ports.table, runScope(run)));
   await ports.objects.put(planStateKey(run), JSON.stringify(state), { ifAbsent: true });
   const { expiresMs, approvers, required, allowSelf, channels } = await approvalSettings(ports, policy, protects, run);

@@ -40,13 +40,14 @@ import { finishSuperseded, followRun, isSamePlace, leaseTimeout, type PollOption
 import { localEventPollMs } from '../../runs/wait-for-events.ts';
 import { needsCommit, type ScanOutcome, type ScanRequest, type StartRequest } from '../backend.ts';
 import { planSourceNotes, supersededNotes } from './approval-notes.ts';
-import { placeOfRun } from './branch-plan.ts';
+import { placeOfReview, placeOfRun } from './branch-plan.ts';
 import { refreshBlockedRemovals } from './current-plans.ts';
 import { inheritedRefusal } from './identity/inherited-previews.ts';
 import { chooseBusyPolicy, resumeInterruptedRuns } from './interrupted-runs.ts';
 import { applyMakingWay, type OtherRuns, watchOtherRuns } from './make-way.ts';
 import { accessOf, checkRole, sharedRoleWarnings } from './postgres/role.ts';
 import type { Takeover } from './postgres/take-over.ts';
+import { reviewReport } from './review/report.ts';
 import {
   findKnownPlans,
   holderOf,
@@ -88,16 +89,19 @@ export async function startLocalRun(request: StartRequest, context: LocalContext
   // The report has them too, but comes after the writes.
   if (!context.readOnly) for (const { code, message } of ignored) reporter.note(`${code}: ${message}`);
 
+  const project = { cwd, stateDir: target.stateDir };
+  const isReview = target.stored?.copy !== undefined;
+  // Anyone who reads the repository reads a pull request's job, and its code gets only what the policy names.
+  const isPublic = isReview && inCi(environment);
   const endSpare = lines.some(runsFiles) ? startSpareProcess(environment) : undefined;
   return withResumedState(
     { ...checkout, intent, ...leaseTimeout(request) },
     context,
     async (sessions, polling, otherRuns) => {
       const { store } = sessions.current();
-      const { release, known, fromBranch } = await placeOfRun(store, request, checkout, {
-        cwd,
-        stateDir: target.stateDir,
-      });
+      const { release, known, fromBranch } = isReview
+        ? await placeOfReview(store, checkout, project)
+        : await placeOfRun(store, request, checkout, project);
       const selected = selectPlan({ ...known, fromSubfolder: request.fromSubfolder === true }, request.plan);
       const holder = holderOf(known, selected);
       const plan = intent === 'recover' ? { ...selected, name: holder } : selected;
@@ -129,7 +133,10 @@ export async function startLocalRun(request: StartRequest, context: LocalContext
         ...(await runSource(store, release, plan, file)),
         purpose: purposeOfCommand(
           intent,
-          { ...request.options, ...(fromBranch !== undefined && { checkoutBranch: fromBranch }) },
+          {
+            ...request.options,
+            ...definedFields(isPublic ? { hostBranch: fromBranch } : { checkoutBranch: fromBranch }),
+          },
           moveTo,
         ),
         options,
@@ -177,7 +184,8 @@ export async function startLocalRun(request: StartRequest, context: LocalContext
       if (intent === 'destroy' && !request.planGiven && request.plan === defaultPlanPath)
         notes.push(...otherPlanNotes(known, plan, release, context.reader));
       for (const text of notes) reporter.note(text);
-      return { ...outcome, removals, report: withWarnings(outcome.report, [...warnings, ...(await otherRuns(id))]) };
+      const report = withWarnings(outcome.report, [...warnings, ...(await otherRuns(id))]);
+      return { ...outcome, removals, report: isReview ? reviewReport(report, isPublic) : report };
     },
   ).finally(endSpare);
 }

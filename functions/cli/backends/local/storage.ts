@@ -32,7 +32,10 @@ export function createStorage(options: StorageOptions, context: Context): LocalS
   }
   let storage: Promise<LocalStorage> | undefined;
   const load = (): Promise<LocalStorage> => {
-    storage ??= import('./postgres/storage.ts').then((one) => one.createPostgresStorage(url, options, context));
+    const copy = options.stored?.copy;
+    storage ??= copy
+      ? import('./review/storage.ts').then((one) => one.createReviewStorage(url, copy, options, context))
+      : import('./postgres/storage.ts').then((one) => one.createPostgresStorage(url, options, context));
     return storage;
   };
   return {

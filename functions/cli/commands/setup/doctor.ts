@@ -1,4 +1,5 @@
 import { usageError } from '../../../../shared/errors/error.ts';
+import { roleSides } from '../../../../shared/table/side.ts';
 import type { CommandResult } from '../../../queries/result.ts';
 import { withAwsErrors } from '../../backends/remote/aws-problem.ts';
 import { installationReader } from '../../backends/remote/remedies.ts';
@@ -58,7 +59,9 @@ export async function doctorCommand(input: NotifyCheck, context: Context): Promi
   const isReachable = state.some(({ check, ok }) => check === 'state database' && ok);
   const current = isReachable ? await currentSecretOf(url, context) : {};
   const limits = [
-    ...Object.keys(current).map((side) => `the ${side === 'preview' ? 'production' : 'preview'} role’s secret`),
+    ...Object.keys(current).flatMap((role) =>
+      roleSides.filter((side) => side !== role).map((side) => `the ${side} role’s secret`),
+    ),
     tokens,
   ];
   if (!hasWorkflow)

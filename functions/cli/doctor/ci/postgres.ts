@@ -4,7 +4,9 @@ import { stepScope } from '../../../../shared/model/run/advice/run-steps.ts';
 import { remoteAddress } from '../../../../shared/platform/git/remote-address.ts';
 import { parseAddress } from '../../../../shared/platform/postgres/address.ts';
 import { probeWrites } from '../../../../shared/platform/postgres/probe.ts';
+import { readLogins } from '../../../../shared/platform/postgres/roles/logins.ts';
 import { isProductionExposed } from '../../../../shared/platform/postgres/roles/other-side.ts';
+import { asReviewRole, isReviewRoleTooWide } from '../../../../shared/platform/postgres/roles/review.ts';
 import type { Table } from '../../../../shared/ports/table.ts';
 import { count } from '../../../../shared/render/text/labels.ts';
 import { isAccountedFor, type Keys, keyUses } from '../../../../shared/secrets/key-ring.ts';
@@ -22,13 +24,15 @@ import {
 } from '../../backends/local/postgres/open.ts';
 import { checkRole } from '../../backends/local/postgres/role.ts';
 import { attendedUntil } from '../../backends/local/postgres/run-claim.ts';
+import { narrowReviewRoleStep, readCopy } from '../../backends/local/review/copy.ts';
 import { localGit } from '../../checkout/git/local-git.ts';
 import { resolveCheckout, withRepositoryId } from '../../checkout/release.ts';
+import { isReviewSecret } from '../../checkout/state-variables.ts';
 import type { Context } from '../../model/context.ts';
 import type { Input } from '../../model/input.ts';
 import { listActiveRuns } from '../../runs/poll-run.ts';
 import { type Finding, failure, passed, warning } from '../report.ts';
-import { type CurrentSecrets, readCurrentSecret } from './secret-parts.ts';
+import { type CurrentSecrets, partsOf, readCurrentSecret } from './secret-parts.ts';
 
 /** Checks the state in PostgreSQL as a runner would find it. Changes nothing. */
 export async function checkPostgresState(
@@ -38,6 +42,7 @@ export async function checkPostgresState(
 ): Promise<Finding[]> {
   const leftover = await leftoverFolderError(context.cwd, stateDir);
   const local = [...(leftover ? [failed('state folder', leftover)] : []), await checkRepository(context.cwd)];
+  if (isReviewSecret(context.environment)) return [...(await checkAsReviewRole(url, context)), ...local];
   let state: OpenState;
   try {
     state = await connectState(url, 'read', context);
@@ -58,11 +63,31 @@ export async function checkPostgresState(
 
 /** What CI's secret of the same role must share with this one. Its address and certificates may differ and still work. */
 export async function currentSecretOf(url: string, context: Context): Promise<CurrentSecrets> {
-  const { store, side, close } = await connectState(url, 'read', context);
   const { user, password } = parseAddress(url);
+  if (isReviewSecret(context.environment)) return { review: { parts: partsOf({ user, password }) } };
+  const { store, side, close } = await connectState(url, 'read', context);
   const current = await readCurrentSecret(store.table, { user, password }).finally(close);
   return side === 'single' ? {} : { [side]: current };
 }
+
+async function checkAsReviewRole(url: string, context: Context): Promise<Finding[]> {
+  try {
+    const { warning: doubt } = await readCopy(url, context);
+    return await asReviewRole(url, async (database) => [
+      passed('state database', `${database.name} lets the review role read what a plan needs`),
+      ...(doubt ? [warning('repository id', doubt.message, ...adviceOf(doubt))] : []),
+      ...((await isReviewRoleTooWide(database)) ? [wideReviewRole] : []),
+    ]);
+  } catch (error) {
+    return [failed('state database', error)];
+  }
+}
+
+const wideReviewRole = failure(
+  'state roles',
+  'the review role can reach more of the state than a plan needs',
+  narrowReviewRoleStep,
+);
 
 async function checkDatabase({ database }: OpenState): Promise<Finding> {
   const check = 'state database';
@@ -76,8 +101,10 @@ async function checkDatabase({ database }: OpenState): Promise<Finding> {
 }
 
 async function checkSeparation({ database, side }: OpenState): Promise<Finding[]> {
-  if (side === 'single' || !(await isProductionExposed(database))) return [];
-  return [warning('state roles', 'the preview role can reach production’s state', separateRolesStep)];
+  if (side === 'single') return [];
+  const exposed = warning('state roles', 'the preview role can reach production’s state', separateRolesStep);
+  const isWide = await isReviewRoleTooWide(database, (await readLogins(database)).review.name);
+  return [...((await isProductionExposed(database)) ? [exposed] : []), ...(isWide ? [wideReviewRole] : [])];
 }
 
 function failed(check: string, error: unknown): Finding {

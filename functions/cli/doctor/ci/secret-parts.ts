@@ -28,7 +28,7 @@ interface Known {
 }
 
 /** Collaborators can read variables, so this hashes only the keys' ids, and no password that a user chose. */
-function partsOf({ user, password, files, url, key }: Known): Checksum['parts'] {
+export function partsOf({ user, password, files, url, key }: Known): Checksum['parts'] {
   const isSafe = !password || isGeneratedPassword(password);
   const parts = {
     // A pooler's suffix is not part of the role's name.

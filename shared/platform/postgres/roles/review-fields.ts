@@ -93,7 +93,7 @@ interface ShownKind {
 export const shownKinds: readonly ShownKind[] = [
   { pk: 'SCOPE#', sk: 'LEDGER#', shown: ledgerLine },
   { pk: 'SCOPE#', sk: 'HEAD', shown: head },
-  { pk: 'SCOPE#', sk: 'ACCEPT#', shown: fields('format kind line at until', { by: person }) },
+  { pk: 'SCOPE#', sk: 'ACCEPT#', shown: fields('format kind line at until said usedBy writeId', { by: person }) },
   { pk: 'CLAIM#', sk: 'CLAIM', shown: fields('format writeId scope line users') },
   { pk: 'STATE#', sk: 'STATE', shown: fields('format writeId stacks deleted') },
   { pk: 'ENV#', sk: 'FREEZE', shown: fields('format environment reason until at lifted start', { by: person }) },

@@ -12,7 +12,7 @@ import { keyRecordKey, readKeyRecord } from '../../../../../shared/store/keys/ke
 import { yieldToProduction } from '../../../../../shared/store/sides/yield-to-production.ts';
 import type { StoreSide } from '../../../../../shared/table/side.ts';
 import { type Writer, write } from '../../../../../shared/table/write.ts';
-import { stateAccessIn } from '../../../checkout/state-variables.ts';
+import { refuseReviewRole, stateAccessIn } from '../../../checkout/state-variables.ts';
 import { type Context, noteFor } from '../../../model/context.ts';
 import { type KeySecrets, keysIn, parseStateKey } from '../../state-key.ts';
 import { createLocalStore, type LocalStore } from '../state/store.ts';
@@ -25,8 +25,9 @@ export interface OpenState {
   close(): Promise<void>;
 }
 
-/** Reads the state's key and registers its keys for masking. @throws LockkeeperError KEY_INVALID */
+/** Reads the state's key and registers its keys for masking. @throws LockkeeperError KEY_INVALID, STATE_ROLE */
 export function readStateKey({ environment, redactor }: Pick<Context, 'environment' | 'redactor'>): KeySecrets {
+  refuseReviewRole(environment);
   const secrets = parseStateKey(stateAccessIn(environment).key);
   for (const key of keysIn(secrets)) redactor.register(key, 'LOCKKEEPER_STATE_KEY');
   return secrets;
@@ -36,6 +37,7 @@ export const stateKeys = (context: Context): Keys => keysOf(readStateKey(context
 
 /** Connects without looking at the key. Only `write` creates the schema. */
 export async function connectState(url: string, access: 'read' | 'write', context: Context): Promise<OpenState> {
+  refuseReviewRole(context.environment);
   // Refuses variables that contradict each other.
   stateAccessIn(context.environment);
   const database = await openPostgres(url, {

@@ -12,6 +12,7 @@ import type { Session } from '../../../model/session.ts';
 
 interface RoleTarget extends Checkout {
   readonly environment: string;
+  readonly intent?: string;
 }
 
 /** A policy that cannot be read stops the run later. Until then, the state tells which environments are production's. */
@@ -22,7 +23,7 @@ const policyAt = ({ repository, folder }: RoleTarget): Promise<Policy> =>
 export async function checkRole(store: Store, place: RoleTarget, access: EnvironmentUse['access']): Promise<void> {
   if (!store.table.otherSide) return;
   const { repository, environment } = place;
-  const use = { repository: repository.id, environment, access };
+  const use = { repository: repository.id, environment, access, isPlan: place.intent === 'plan' };
   await checkSide(store, { ...use, isProtected: isProtected(await policyAt(place), environment) });
 }
 

@@ -4,6 +4,7 @@ import { asReviewRole, readProductionItems } from '../../../../../shared/platfor
 import { createDatabase } from '../../../../../shared/platform/sqlite/database.ts';
 import { sqliteTable } from '../../../../../shared/platform/sqlite/table.ts';
 import { always, type Item, type Table } from '../../../../../shared/ports/table.ts';
+import { assertNotMoved } from '../../../../../shared/store/moves/move-mark.ts';
 import { stateAccessIn } from '../../../checkout/state-variables.ts';
 import type { Context } from '../../../model/context.ts';
 import { identifyRepository } from '../identity/identify.ts';
@@ -19,7 +20,7 @@ export async function fillTable(table: Table, items: readonly Item[]): Promise<v
   await Promise.all(items.map(({ pk, sk, ...put }) => table.write({ pk, sk }, { put }, always)));
 }
 
-/** Reads production's items, and finds the repository in them. @throws LockkeeperError STATE_DATABASE, STORE_UNREACHABLE, STATE_IDENTITY */
+/** Reads production's items, and finds the repository in them. @throws LockkeeperError STATE_DATABASE, STORE_UNREACHABLE, STATE_IDENTITY, STATE_MOVED */
 export async function readCopy(
   url: string,
   context: Context,
@@ -34,6 +35,7 @@ export async function readCopy(
     const table = sqliteTable(memory);
     await fillTable(table, copy);
     const { id, is } = await identifyRepository([table], context);
+    await assertNotMoved(table, id);
     return { id, copy, ...(is === 'new' && { warning: noState }) };
   } finally {
     memory.close();

@@ -39,6 +39,8 @@ export interface PortOptions {
   readonly memory?: number | undefined;
   /** Set if the state is in PostgreSQL. */
   readonly postgres?: PostgresPlace & { readonly keys: Keys };
+  /** Set if the store is the review role's copy of the state at `url`, in the SQLite `file`. */
+  readonly review?: { readonly url: string; readonly file: string; readonly keys: Keys };
 }
 
 interface JobPorts {
@@ -50,10 +52,11 @@ interface JobPorts {
 /** The composition root of local runs. It loads no AWS SDK. */
 export async function openJobPorts(
   store: LocalStore,
-  { folder, gitFolder, sim, postgres, memory }: PortOptions,
+  { folder, gitFolder, sim, postgres, review, memory }: PortOptions,
   context: Context,
 ): Promise<JobPorts> {
-  const keys = postgres?.keys ?? (await loadKeys(folder, store.table));
+  const database = postgres ?? review;
+  const keys = database?.keys ?? (await loadKeys(folder, store.table));
   // mutation-point: runner.state-variables
   const variables = withoutStateVariables(context.environment);
   const vault = openSecretsFile(folder);
@@ -70,12 +73,12 @@ export async function openJobPorts(
   );
   const tools = localToolRunner(
     folder,
-    { ...store, postgres, memory: memory ?? memoryIn(context.environment) },
+    { ...store, postgres, file: review?.file, memory: memory ?? memoryIn(context.environment) },
     context,
   );
   const machine = localStateMachine(store.queues, context.log, () => store.clock.now());
   const direct = directFetch();
-  const checkout = postgres
+  const checkout = database
     ? runnerHost(gitFolder, context)
     : gitCodeHost(gitFolder, { isCiJob: inCi(context.environment), builds: ciFacts(context.environment) });
   const fetching = withFetchedCommits(withCommitChecks(checkout, context), gitFolder, context.reporter);
@@ -94,8 +97,9 @@ export async function openJobPorts(
     codeHost: sim ? simulatedCodeHost(codeHost, gitFolder) : codeHost,
     roles: sim ? simulatedRoles : localRoles(context.environment),
     bus: { publish: async () => undefined },
-    stateDatabase: postgres && databaseAddress(postgres.url),
-    hostRepository: postgres && hostRepositoryId(context.environment, (await localGit(gitFolder))?.remote),
+    ...(review && { keyless: true }),
+    stateDatabase: database && databaseAddress(database.url),
+    hostRepository: database && hostRepositoryId(context.environment, (await localGit(gitFolder))?.remote),
     // Scheduled scans and clean-ups belong to an installation.
     serves: () => false,
     // A plan reads the user's variables, not the simulator's, although it may use the same names.

@@ -47,12 +47,13 @@ const graceMs = 100_000;
 /** Jobs that share a process. They unpack their checkouts on one thread, so a larger machine gets more processes. */
 const jobsPerBuild = Math.max(8, Math.ceil(96 / availableParallelism()));
 
-/** Runs tool jobs as child processes, which end with this process. Their mailbox is in `store.postgres`, or else in the folder. `store.memory` is the budget, in bytes. */
+/** Runs tool jobs as child processes, which end with this process. Their mailbox is in `store.postgres` or `store.file`, or else in the folder. `store.memory` is the budget, in bytes. */
 export function localToolRunner(
   folder: string,
   store: Pick<LocalStore, 'queues'> &
     Partial<Pick<LocalStore, 'clock'>> & {
       readonly postgres?: PostgresPlace | undefined;
+      readonly file?: string | undefined;
       readonly memory?: number | undefined;
     },
   { environment, log }: Context,
@@ -91,7 +92,7 @@ export function localToolRunner(
   const builds = createBuilds(launch, undefined, log, () => store.clock?.now() ?? Date.now());
   const storage = {
     ...definedFields({ [sideVariable]: store.postgres?.side }),
-    [bucketVariable]: store.postgres?.url ?? databaseFile(folder),
+    [bucketVariable]: store.postgres?.url ?? store.file ?? databaseFile(folder),
     [cacheFolderVariable]: cache,
     ...(store.memory && { [memoryVariable]: formatMemory(store.memory) }),
   };

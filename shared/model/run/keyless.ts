@@ -1,0 +1,7 @@
+/** Why a plan with PostgreSQL's review role leaves a line to the release. No setting changes that. */
+export const keylessReasons = {
+  due: 'only production’s key can tell whether its inputs have changed since it last ran',
+  accepted: 'only production’s key can tell whether its accepted drift still holds',
+  differs: 'only production’s key can tell whether this difference is an edit outside Lockkeeper',
+  hidden: 'its provider hides a value, which only production’s key can compare',
+} as const;
