@@ -2,6 +2,7 @@ import type { Engine, Read } from '../../drift/format/record.ts';
 import type { ReportFormat } from '../../drift/readers/detect-input.ts';
 import type { StackRoot, Tool } from '../../model/iac/tool-work.ts';
 import type { Op } from '../../model/op/op.ts';
+import type { StackPrograms } from '../../model/run/lines/stack-job.ts';
 import type { SourceTree } from '../checkout/tree.ts';
 import type { Walk } from '../file-search/file-search.ts';
 import type { Detection } from './detection.ts';
@@ -58,6 +59,8 @@ export interface StackTool extends Program {
   readonly address?: { readonly pattern: RegExp; readonly example: string };
   /** If its addresses are not dotted, as in `aws_eip.pool`: the types that rules match. Undefined for another tool's address. */
   typesOf?(address: string): string[] | undefined;
+  /** What a stack's jobs load, if its files tell. Stacks that load the same share an estimate of their memory. */
+  readonly programsOf?: ((tree: SourceTree, root: string) => StackPrograms) | undefined;
   /** How `init` finds its stacks. */
   readonly detection: InCli<Detection>;
   readonly drift: {

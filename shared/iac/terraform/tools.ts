@@ -1,4 +1,5 @@
 import type { StackTool } from '../definition/stack-tool.ts';
+import { programsOf } from './configuration/programs.ts';
 import { root } from './op.ts';
 import { followTemplates, inputsAmong, useRoot } from './source.ts';
 
@@ -22,6 +23,7 @@ export const terraform: StackTool = {
   takesPolicyBackend: true,
   plansNameState: true,
   address: { pattern: new RegExp(`^${step}(?:\\.${step})+$`, 'u'), example: 'module.app.aws_instance.web["blue"]' },
+  programsOf,
   detection: async () => (await import('./cli/init/find-roots.ts')).detection,
   drift: {
     engine: 'terraform',
@@ -76,6 +78,8 @@ export const terragrunt: StackTool = {
     packed: 'binary',
   }),
   canExclude: true,
+  // A unit's providers come from its source and its includes.
+  programsOf: undefined,
   engines: ['terraform', 'tofu'],
   chooseEngine({ TG_TF_PATH: chosen }, hasVersionFile) {
     if (chosen === 'terraform' || chosen === 'tofu') return chosen;

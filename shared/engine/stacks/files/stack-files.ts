@@ -1,9 +1,10 @@
 import type { SourceTree } from '../../../iac/checkout/tree.ts';
+import { findTool } from '../../../iac/stack-tools.ts';
 import { findWatched, watchFiles } from '../../../iac/usage/watched-files.ts';
 import { definedFields } from '../../../json/defined-fields.ts';
 import type { StackOp } from '../../../model/op/kinds.ts';
 import type { LineSpec } from '../../../model/run/lines/line-spec.ts';
-import type { WatchedFiles } from '../../../model/run/lines/stack-job.ts';
+import type { StackPrograms, WatchedFiles } from '../../../model/run/lines/stack-job.ts';
 import { resolveParams } from '../../../plan/resolve.ts';
 
 /** A line of a run or, without the policy's settings, of a plan file. */
@@ -24,6 +25,12 @@ export function watchStack(tree: SourceTree, op: StackOp, spec: StackSource): Wa
 export function filesOfStack(tree: SourceTree, op: StackOp, spec: StackSource): ReadonlySet<string> | undefined {
   const found = findWatched(tree, ...usageOf(op, spec));
   return 'paths' in found ? found.paths : undefined;
+}
+
+/** Undefined if the stack's tool cannot tell, or if a `setup` runs first and may generate more. @param open unpacks the commit. */
+export function programsOfStack(open: () => SourceTree, op: StackOp, spec: StackSource): StackPrograms | undefined {
+  const [{ tool, root, setup }] = usageOf(op, spec);
+  return setup ? undefined : findTool(tool)?.programsOf?.(open(), root.path);
 }
 
 /** A stack as its analysis needs it, and the patterns of its `when_changed`. */

@@ -1,4 +1,4 @@
-import { watchStack } from '../../../engine/stacks/files/stack-files.ts';
+import { programsOfStack, watchStack } from '../../../engine/stacks/files/stack-files.ts';
 import { kubeconfigSecret } from '../../../engine/stacks/state/inputs.ts';
 import { advised } from '../../../errors/advice.ts';
 import { definedFields } from '../../../json/defined-fields.ts';
@@ -38,10 +38,12 @@ export const stackController: ControllerKind = {
   watchFiles:
     ({ ports }, open) =>
     (spec) => {
+      if (spec.kind !== 'stack') return spec;
+      const { stack } = asKind('stack', opOf(ports, spec));
       const setting = spec.params['when_changed'];
-      if (spec.kind !== 'stack' || (setting !== true && !Array.isArray(setting))) return spec;
-      const watched = watchStack(open(), asKind('stack', opOf(ports, spec)).stack, spec);
-      return { ...spec, settings: { ...spec.settings, watched } };
+      const watched = setting === true || Array.isArray(setting) ? watchStack(open(), stack, spec) : undefined;
+      const programs = programsOfStack(open, stack, spec);
+      return { ...spec, settings: { ...spec.settings, ...definedFields({ watched, programs }) } };
     },
   prepareRemoval,
   refuseRecreate: (line) => ({
