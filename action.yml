@@ -62,6 +62,8 @@ inputs:
   wait-timeout:
     description: Seconds to wait for events, and separately for approval.
     default: "600"
+  memory:
+    description: Without an installation, the memory for the step and its tools, such as 4GiB. Defaults to LOCKKEEPER_MEMORY, or what is free.
   digest:
     description: For approve, the digest output of the job that planned.
   run:

@@ -60,6 +60,8 @@ describe('a command line', () => {
       's',
       '--concurrency',
       '8',
+      '--memory',
+      '4GiB',
       '--sim',
       '--json',
     ];
@@ -71,6 +73,7 @@ describe('a command line', () => {
       plan: 'p.yaml',
       stateDir: 's',
       concurrency: 8,
+      memory: 2 ** 32,
       sim: true,
       json: true,
       local: false,

@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { existsSync, mkdtempSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { fillEntry, hasExited, nameListBuild, readEntry } from '../../shared/iac/jobs/build-list.ts';
+import { fillEntry, hasExited, hasWaited, nameListBuild, readEntry } from '../../shared/iac/jobs/build-list.ts';
 import type { Mailbox } from '../../shared/iac/jobs/mailbox.ts';
 import { stackResult } from '../../shared/iac/jobs/outcome-codec.ts';
 import { createToolToken } from '../../shared/iac/jobs/tool-token.ts';
@@ -10,8 +10,11 @@ import { readHello, readInput, readOutcome, requestCancel, sendInput } from '../
 import type { CommandWork } from '../../shared/model/iac/command-work.ts';
 import { systemClock } from '../../shared/platform/clock.ts';
 import type { Objects } from '../../shared/ports/objects.ts';
+import type { MemoryNeed } from '../../shared/ports/tool-runner.ts';
 import { stackKeys } from '../../test/support/ports/test-keys.ts';
+import { bucketStore } from './cache/store.ts';
 import { openJobFixture } from './job.fixture.ts';
+import { createMemoryGate, type MemoryGate } from './memory/gate.ts';
 import { runBuild } from './run-build.ts';
 
 const list = { purpose: 'apply', token: 'run1-shared-list' } as const;
@@ -24,9 +27,9 @@ function fixture() {
   const tmp = mkdtempSync(join(folder, 'build-'));
   let places = 0;
 
-  async function add(): Promise<Mailbox> {
+  async function add(need?: MemoryNeed): Promise<Mailbox> {
     const token = createToolToken('run1', places, () => randomBytes(12));
-    await fillEntry(objects, list, places++, token);
+    await fillEntry(objects, list, places++, token, need);
     return { purpose: 'apply', token };
   }
 
@@ -41,13 +44,14 @@ function fixture() {
     await sendInput(worker, job, (await readHello(worker, job)) as { key: string }, work);
   }
 
-  const run = (through: Pick<Objects, 'get' | 'put'> = objects): Promise<void> =>
+  const run = (through: Pick<Objects, 'get' | 'put'> = objects, gate?: MemoryGate): Promise<void> =>
     runBuild(
       {
         ...{ place: { ...list, bucket: 'bucket', job: 'build' }, objects: through, random: randomBytes },
         ...{ clock: systemClock, path: process.env['PATH'] ?? '', tmp, times: { lookMs: 10, graceMs: 300 } },
       },
       { listMs: 5, lingerMs: 0 },
+      gate,
     );
 
   return {
@@ -92,6 +96,23 @@ test('the build repeats each of its own writes whose response is lost, and runs 
   await Promise.all([run({ ...worker.objects, put }), give(job)]);
   expect([await outcome(job), await hasExited(worker.objects, job, 'build')]).toMatchObject([{ did: 'applied' }, true]);
   expect([...lost].map((key) => key.split('/').at(-1)).sort()).toEqual(['exit', 'hello', 'job-0', 'job-1']);
+});
+
+test('a job waits for memory without claiming its mailbox, and the peak of the one before it is stored', async () => {
+  const { worker, add, give, run, started, go, outcome } = fixture();
+  const own = 'a'.repeat(32);
+  // An earlier version's worker lists no need.
+  const [first, second] = [await add({ weight: 'tiny', own, alike: own }), await add()];
+  const store = bucketStore(worker.objects, 'apply');
+  const build = run(worker.objects, createMemoryGate({ clock: systemClock, store, budget: 1 }));
+  await give(first);
+  await started(first);
+  await expect.poll(() => hasWaited(worker.objects, second)).toBe(true);
+  expect(await readHello(worker, second)).toBeUndefined();
+  go();
+  await Promise.all([give(second), build]);
+  expect([await outcome(first), await outcome(second)]).toMatchObject([{ did: 'applied' }, { did: 'applied' }]);
+  expect(await store.get(`memory-${own}`)).toMatch(/^\d+$/);
 });
 
 test('a duplicate build leaves the list and its jobs alone', async () => {

@@ -59,6 +59,7 @@ it.each([
   ['reason', 'down', 'it needs the command rollback'],
   ['wait', 'maybe', 'Input `wait`'],
   ['wait-timeout', '10m', 'a number of seconds'],
+  ['memory', '4096', 'Input `memory`: expected a size'],
   ['role-duration-seconds', '60', '900'],
   ['role-to-assume', 'deployer', 'ARN'],
   ['working-directory', 'api', 'is not a folder'],
@@ -66,6 +67,10 @@ it.each([
   ['pr', 'abc', 'positive integer'],
 ])('rejects %s: %s', (name, value, message) => {
   expect(() => read({ [name]: value })).toThrow(message);
+});
+
+it('`memory` is the command’s budget', () => {
+  expect(read({ command: 'plan', memory: '4GiB' }).invocation.memory).toBe(2 ** 32);
 });
 
 it('reads one line or address from each row, and only for plan and apply', () => {

@@ -2,6 +2,7 @@ import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { z } from 'zod';
 import { type LockkeeperError, usageError } from '../../../shared/errors/error.ts';
+import { parseMemory } from '../../../shared/input/memory-size.ts';
 import { definedFields } from '../../../shared/json/defined-fields.ts';
 import { defaultPlanPath } from '../../../shared/model/config/plan.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
@@ -56,6 +57,7 @@ export const inputSchema = z.object({
   wait: boolean.default(false),
   'if-approval-required': z.enum(['fail', 'continue', 'wait']).default('fail'),
   'wait-timeout': seconds.default(defaultWaitSeconds),
+  memory: text.refine((size) => size === undefined || parseMemory(size), 'expected a size such as 4GiB'),
   digest: text,
   run: text,
   reviewed: boolean.default(false),
@@ -86,9 +88,9 @@ export function readStep({ environment, cwd, version }: Pick<Context, 'environme
   const folder = resolve(cwd, inputs['working-directory']);
   if (!statSync(folder, { throwIfNoEntry: false })?.isDirectory())
     throw inputError('working-directory', `${folder} is not a folder`);
-  const { command, installation, environment: env, plan, pr, branch, sha } = inputs;
+  const { command, installation, environment: env, plan, pr, branch, sha, memory } = inputs;
   // With `=`, no value can be read as another flag.
-  const given = { installation, env, plan: plan === defaultPlanPath ? undefined : plan, pr, branch, sha };
+  const given = { installation, env, plan: plan === defaultPlanPath ? undefined : plan, pr, branch, sha, memory };
   const flags = Object.entries(definedFields(given)).map(([name, value]) => `--${name}=${value}`);
   const invocation = parseInvocation(
     [command, ...flags, ...selectionFlags(inputs), ...rollbackFlags(inputs), ...ownArguments(inputs)],

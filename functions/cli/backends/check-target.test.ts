@@ -77,7 +77,7 @@ describe('a repository assigned to an installation', () => {
 });
 
 describe('--installation', () => {
-  it.each([['--sim'], ['--local'], ['--state-dir', 'elsewhere'], ['--concurrency', '3']])(
+  it.each([['--sim'], ['--local'], ['--state-dir', 'elsewhere'], ['--concurrency', '3'], ['--memory', '4GiB']])(
     'cannot be combined with %s',
     async (...flags) => {
       await expect(where('apply', '--installation', 'Releases', ...flags)).rejects.toMatchObject({

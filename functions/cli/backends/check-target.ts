@@ -16,12 +16,13 @@ export async function checkTarget(target: Target, cwd: string, access: 'read' | 
   return named;
 }
 
-function rejectLocalFlags({ sim, local, stateDir, concurrency }: Target): void {
+function rejectLocalFlags({ sim, local, stateDir, concurrency, memory }: Target): void {
   const [flag] = [
     ...(sim ? ['--sim'] : []),
     ...(local ? ['--local'] : []),
     ...(stateDir === '.lockkeeper' ? [] : ['--state-dir']),
     ...(concurrency === undefined ? [] : ['--concurrency']),
+    ...(memory === undefined ? [] : ['--memory']),
   ];
   if (flag === undefined) return;
   const message = `${flag} applies to local runs and cannot be combined with --installation.`;

@@ -86,6 +86,8 @@ export interface Invocation extends SetupFlags {
   /** For `doctor`. */
   readonly sendTest?: boolean;
   readonly concurrency?: number;
+  /** From `--memory`, in bytes. */
+  readonly memory?: number;
   readonly reconcile: boolean;
   readonly wait?: boolean;
   readonly waitTimeout?: number;
@@ -146,7 +148,7 @@ export const buildLineCommand = (
 ): LineCommandRequest => ({ verb, line, ...definedFields({ until, reason }) });
 
 /** Selects the backend: local state, the simulator, or a deployed installation. */
-export type Target = Pick<Invocation, 'installation' | 'local' | 'sim' | 'stateDir' | 'concurrency'>;
+export type Target = Pick<Invocation, 'installation' | 'local' | 'sim' | 'stateDir' | 'concurrency' | 'memory'>;
 
 /** Selects the plan file, environment and scope. Missing fields come from `LOCKKEEPER_CTX_*`, CI variables or git. */
 export type Selector = Pick<

@@ -7,6 +7,7 @@ import { originOfProgress } from '../../../shared/reporting/publish/outbox/origi
 import { queueLines, queueStep } from '../../../shared/store/runs/phase.ts';
 import { isoNow } from '../../../shared/time/timestamps.ts';
 import { commandLine, createCommandHarness } from '../../../test/support/harness/commands.ts';
+import { pass } from '../../../test/support/harness/deliver-until.ts';
 import { repository } from '../../../test/support/harness/harness.ts';
 import { otherSecret, type ReportingRun, reportingRun } from '../../../test/support/harness/progress.ts';
 import { serveUi } from '../../../test/support/ui/serve.ts';
@@ -20,14 +21,14 @@ import { toolOutputCommand } from '../commands/inspection/tool-output.ts';
 const minute = 60_000;
 const resources = { done: 3, total: 12, active: 2, addresses: ['aws_db_instance.main'] };
 
-const viewOf = ({ harness }: ReportingRun): View => ({
+const viewOf = ({ harness }: Pick<ReportingRun, 'harness'>): View => ({
   store: harness.world(),
   repository,
   flags: { sim: true, local: false, stateDir: '.lockkeeper' },
 });
 const outputOf = async (run: ReportingRun) =>
   (await toolOutput({ ...viewOf(run), run: run.id, other: 'slow' })).document;
-const lineOf = async (run: ReportingRun) => (await runView(viewOf(run), run.id)).lines[0];
+const lineOf = async (run: Pick<ReportingRun, 'harness' | 'id'>) => (await runView(viewOf(run), run.id)).lines[0];
 const checkOf = ({ harness, id }: ReportingRun) =>
   [...harness.code.checks.values()].find((one) => one.externalId === id);
 const storedOutputs = ({ harness }: ReportingRun) => harness.bucket.keys().filter((key) => key.startsWith('words/'));
@@ -44,6 +45,15 @@ test('a running stack shows its output and resources, until its complete output 
   await run.finish();
   expect(JSON.stringify(await outputOf(run))).not.toMatch(/so far|running/);
   expect((await lineOf(run))?.progress).toBeUndefined();
+});
+
+test('a line that waits for memory is not called running', async () => {
+  const { harness } = createCommandHarness();
+  harness.runner.tools.reserveMemory = async () => 'too little memory is free';
+  harness.pull(7, 'one', [commandLine('slow')]);
+  const id = await harness.event('opened', 7, 'one');
+  await pass(harness, minute);
+  expect(await lineOf({ harness, id })).toMatchObject({ badge: { text: 'waiting for memory' }, progress: undefined });
 });
 
 test('the line of an interrupted run is not called running', async () => {

@@ -14,7 +14,7 @@ import { MAX_CHECK_TEXT_BYTES, renderInProgress, renderQueued } from '../../rend
 import { type CommentTopic, renderPlanSection, showsWait } from '../../render/github/plans-comment.ts';
 import { checkWaitText, checkWaitTitle } from '../../render/text/approval/check-wait.ts';
 import { message, plain, prose } from '../../render/text/escape.ts';
-import { lockWaits } from '../../render/text/run/lock-waits.ts';
+import { lockWaits, memoryWait } from '../../render/text/run/lock-waits.ts';
 import { shorten } from '../../render/text/shorten.ts';
 import type { ShownReport } from '../../render/text/shown-report.ts';
 import type { Ports } from '../../runtime/ports.ts';
@@ -187,7 +187,7 @@ export async function publishCheckWait(ports: Ports, run: Run, wait: CheckWait):
   await showOnCheck(ports, run, { title, summary, status: 'queued' }, originOf(run, ports.clock.now()));
 }
 
-/** Names on the run's check who holds the locks that its lines wait for, and removes the note afterwards. `progress` is added. */
+/** Names on the run's check the locks or the memory that its lines wait for, and removes the note afterwards. `progress` is added. */
 export async function publishLockWaits(
   ports: OutboxPorts,
   run: Run,
@@ -195,12 +195,11 @@ export async function publishLockWaits(
   progress?: Pick<ShownCheck, 'title' | 'summary'>,
 ): Promise<void> {
   if (!isPublished(ports, run) || hasOwnCheck(run) || !(progress || lines.some(({ lockWait }) => lockWait))) return;
-  const items = lockWaits(lines)
-    .slice(0, 20)
-    .map((text) => `${prose(text)}\n`);
+  const locks = lockWaits(lines);
+  const items = [...locks.slice(0, 20), memoryWait(lines) ?? []].flat().map((text) => `${prose(text)}\n`);
   const note = shorten([{ head: '', items, tail: '', left: String, rank: 0 }], MAX_CHECK_TEXT_BYTES).text;
-  const isLocked = lines.some(({ spec, lockWait }) => lockWait?.holder !== undefined && !isOpaqueLine(spec));
-  const title = isLocked ? 'Waiting for a state lock' : 'Waiting for a removal';
+  const isLocked = lockWaits(lines.filter(({ spec }) => !isOpaqueLine(spec))).length > 0;
+  const title = `Waiting for ${isLocked ? 'a state lock' : locks.length > 0 ? 'a removal' : 'memory'}`;
   const start = inProgress(run);
   const working = progress
     ? { ...start, title: `${start.title} ${progress.title}`, summary: `${start.summary}\n\n${progress.summary}` }

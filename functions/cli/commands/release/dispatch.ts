@@ -41,7 +41,7 @@ export async function dispatchCommand(input: DispatchInput, given: DispatchConte
   if (isReviewed) await checkReviewer(job, inJob);
   const needsHead = pr !== undefined && rule.subject !== 'record' && rule.subject !== 'environment';
   const head = needsHead ? await checkOutPullRequest(pr, typed, context) : {};
-  const named = definedFields({ run: invocation.run && run?.id });
+  const named = definedFields({ run: invocation.run && run?.id, memory: input.memory });
   const result = await perform(
     { ...invocation, ...head, ...named, env: job.environment, wait: true, text: true },
     inJob,

@@ -1,6 +1,5 @@
 import type { RunLine } from '../../../model/run/lines/run-line.ts';
 import type { Run } from '../../../model/run/run.ts';
-import { listed } from '../../../text/quoted.ts';
 
 /** One sentence for each unfinished line that waits for its tool's lock or for a `destroy` command. The holder's name comes from the backend: escape it. */
 export const lockWaits = (lines: readonly RunLine[]): string[] =>
@@ -16,8 +15,8 @@ const mostNamed = 3;
 export function memoryWait(lines: readonly RunLine[]): string | undefined {
   const waiting = lines.filter(({ result, lockWait }) => !result && lockWait?.forMemory);
   const ids = waiting.map(({ spec }) => spec.id);
-  const named = ids.length > mostNamed ? `${ids.length} lines` : `Lines ${listed(ids)}`;
-  const subject = ids.length === 1 ? `Line ${listed(ids)} is` : `${named} are`;
+  const named = ids.length > mostNamed ? `${ids.length} lines` : `Lines ${ids.join(', ')}`;
+  const subject = ids.length === 1 ? `Line ${ids[0]} is` : `${named} are`;
   return waiting[0] && `${subject} waiting: ${waiting[0].lockWait?.holder}.`;
 }
 

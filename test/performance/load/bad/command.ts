@@ -30,6 +30,7 @@ const flags = [
   '--installation',
   '--local',
   '--concurrency',
+  '--memory',
   '--wait',
   '--wait-timeout',
   '--recreate',

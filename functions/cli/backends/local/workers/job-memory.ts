@@ -23,6 +23,9 @@ export function memoryIn(environment: Context['environment']): number | undefine
   return bytes;
 }
 
+/** A wake is put off if the worker that was refused still holds the line's claim, and the line's own next poll is far off. */
+const secondWakeMs = 2000;
+
 const idOf = ({ run, order }: JobLine): string => JSON.stringify({ run, order });
 
 /** @param wake queues the line of a job's token. */
@@ -30,12 +33,15 @@ export function openJobMemory(options: GateOptions, wake: (token: string) => voi
   const gate = createMemoryGate(options);
   const { budget } = options;
   const reason = `too little memory is free${budget === undefined ? '' : ` within ${formatMemory(budget)}`}`;
+  let isOpen = true;
   let noted: Promise<unknown> = Promise.resolve();
 
   async function review(): Promise<void> {
     for (const id of await gate.review()) {
       const { run, order }: JobLine = JSON.parse(id);
-      wake(createToolToken(run, order, () => randomBytes(12)));
+      const token = createToolToken(run, order, () => randomBytes(12));
+      wake(token);
+      setTimeout(() => isOpen && wake(token), secondWakeMs).unref();
     }
   }
 
@@ -48,6 +54,7 @@ export function openJobMemory(options: GateOptions, wake: (token: string) => voi
       if (event.is === 'ended') void review();
     },
     async close() {
+      isOpen = false;
       clearInterval(timer);
       await noted;
     },
