@@ -5,7 +5,7 @@ import { credentialParts } from './credentials.ts';
 /** A URL, a connection string, JSON, XML or several lines. */
 const structured = /^[a-z][\w+.:-]*:\/\/|@(?:tcp|unix)\(|[; ][a-z][\w ]{0,30}=.*[; ]|": ?["{[]|<\/\w+>|\n/i;
 
-const name = /(token|secret|key|sig|signature|pass(?:word|wd|phrase)?|pwd)["']?[ \t]*(?:=>|[:=>])[ \t]*/;
+const name = /(token|secret|key|sig|signature|pass(?:word|wd|phrase)?|pwd?|credentials?)["']?[ \t]*(?:=>|[:=>])[ \t]*/;
 /** A credential's value: a quoted string, a YAML block, or unquoted text up to the next setting or the end of the line. */
 const value =
   /"((?:[^"\\]|\\.)*)"|'([^']*)'|[>|][\d+-]*\r?\n((?<indent> +).*(?:\r?\n\k<indent>.*)*)|(.+?)(?=[;&, ][a-z][\w. ]{0,30}=|, [a-z]\w*: |<\/|$)/;
@@ -15,13 +15,15 @@ const beforeHost = /:(?!\/\/)([^\s"@]{1,200})@/g;
 const isRandom = (word: string): boolean =>
   word.split(/[-_/]/).some((part) => part.length >= 12 && /[a-z]/i.test(part) && /\d\D|[a-z][A-Z]{2}/.test(part));
 
-/** A part of a secret, and the end of the name that it has there. */
+/** A part of a secret, and the name that it has there. */
 export type NamedPart = readonly [name: string, value: string];
 
 function namedParts(secret: string): NamedPart[] {
-  const values = [...secret.matchAll(named)].map(
-    ([, name = '', ...forms]): NamedPart => [name, forms.find(Boolean) ?? ''],
-  );
+  const values = [...secret.matchAll(named)].map((match): NamedPart => {
+    const [, end = '', ...forms] = match;
+    const start = /[\w-]*$/.exec(secret.slice(Math.max(0, match.index - 32), match.index))?.[0] ?? '';
+    return [start + end, forms.find(Boolean) ?? ''];
+  });
   return [...values, ...[...secret.matchAll(beforeHost)].map(([, password = '']): NamedPart => ['', password])];
 }
 

@@ -88,6 +88,7 @@ describe('the description of a plan', () => {
     ['YAML in one line', 'sunshine-moonlight', (password) => `{ type: prometheus, password: ${password} }`],
     ['INI', 'sunshine-moonlight', (password) => `[prometheus]\nsecret = false\nadmin_password = ${password}\n`],
     ['a URL', 'sunshine-moonlight', (password) => `type: prometheus\nurl: postgres://app:${password}@db/shop\n`],
+    ['credentials', 'sunshine-moonlight', (password) => `bypass: prometheus\ncredentials: ${password}\n`],
     ['a token of any name', 'Jv4x7Kq92mZ2mRtHd', (token) => `TYPE=prometheus\nBIND=${token}\n`],
   ])('has the names that a Secret’s file shares, but no copy of its password: %s [SEC-7191]', (_, password, file) => {
     const copies = Object.values(encodings).map((encode) => encode(password));
