@@ -68,7 +68,6 @@ export const verbs = {
     ...guarded,
     needs: { until: '7d', reason: 'why' },
     comment: 'releasing',
-    notOnStacks: 'a stack’s tool cannot leave single resources out of an apply',
   },
   absorb: {
     command: 'drift absorb',

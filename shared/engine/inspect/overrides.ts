@@ -64,7 +64,7 @@ export function nothingToAccept({ run, line }: Pick<InspectContext, 'run' | 'lin
   if (isAppliedWhole(line.spec))
     return {
       code: 'NOTHING_TO_ACCEPT',
-      message: `Cannot accept drift on line ${line.spec.id}: it is a stack, and its tool cannot leave single resources out of an apply.`,
+      message: `Cannot accept drift on line ${line.spec.id}: drift does not block a Terraform or Pulumi stack.`,
       hint: 'To keep the edit, set it in the stack’s source files, or list it in `ignore_changes` or `ignoreChanges`. `drift.ignore` only stops the reports: the next apply still overwrites the edit.',
     };
   return {

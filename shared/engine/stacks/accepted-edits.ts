@@ -78,7 +78,9 @@ interface Coverage {
 function coverageOf(job: Context, stack: string, plan: StackPlan, acceptance: Override): Coverage {
   const isActive = isOverrideActive(acceptance, job.ports);
   const covered = (drift: StackPlan['drift']): boolean[] =>
-    statesOf(job, editsIn(job, stack, { ...plan, drift })).map((state) => isActive && acceptanceCovers(acceptance, job.run, state));
+    statesOf(job, editsIn(job, stack, { ...plan, drift })).map(
+      (state) => isActive && acceptanceCovers(acceptance, job.run, state),
+    );
   const edited = new Set(isActive ? acceptance.found?.map(({ identity }) => identity) : []);
   const deletesEdit = plan.changes.some(
     ({ address, actions }) => actions.includes('delete') && edited.has(sha256(inStack(stack, address))),

@@ -7,6 +7,7 @@ import { putClusterPolicy, releaseLine } from '../../../test/support/harness/clu
 import { commitOf, planPath, repository } from '../../../test/support/harness/harness.ts';
 import { stackLine } from '../../../test/support/harness/stacks.ts';
 import type { RunReport } from '../../model/run/report.ts';
+import { renderComment } from '../../render/github/comment.ts';
 import { bodyNow, enableDashboard, pushed, rowsNow } from '../../reporting/dashboard/dashboard.fixture.ts';
 import { rowState } from '../../store/dashboard/row.ts';
 import { startScan } from '../../store/scans/start-scan.ts';
@@ -84,7 +85,7 @@ describe.each([
     const { accept, apply, command, shop } = openScope(where);
     await apply([app]);
     shop().live['a'] = 'reported';
-    expect(appOf(await command())?.problem?.next).toEqual(offering({ verb: 'accept', line: 'app' }));
+    expect(renderComment(await command()).body).toContain('/lockkeeper accept app until');
     shop().live['a'] = 'unseen';
     expect(appOf(await accept('app'))).toMatchObject(blocked('differs'));
   });

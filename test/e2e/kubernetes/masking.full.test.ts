@@ -5,7 +5,10 @@ import { hasCluster } from '../../support/kubernetes/cluster.ts';
 import { openRepository, type Tool } from './repository.ts';
 
 const sources = { apiVersion: 1, sources: [{ access: 'proxy', type: 'prometheus', bind: 'canary-in-json' }] };
-const stringData = { 'a.json': JSON.stringify(sources, undefined, 4), 'b.yaml': 'user: ada\npassword: canary in yaml\n' };
+const stringData = {
+  'a.json': JSON.stringify(sources, undefined, 4),
+  'b.yaml': 'user: ada\npassword: canary in yaml\n',
+};
 const objects = [
   object('v1/Secret', 'files', { stringData }),
   workload('Deployment', 'web', 'prometheus/kube-rbac-proxy:1', { replicas: 1 }),
@@ -13,22 +16,25 @@ const objects = [
 ];
 
 describe.skipIf(!hasCluster())('a Secret’s files', { timeout: 300_000 }, () => {
-  it.each<Tool>(['helm', 'manifests'])('hide neither images nor replicas of a %s line, only passwords', async (tool) => {
-    const { commit, run, team } = await openRepository();
-    const outputOf = async (id: string | undefined): Promise<string> =>
-      JSON.stringify((await team.run(`run output ${id} app`)).document);
+  it.each<Tool>(['helm', 'manifests'])(
+    'hide neither images nor replicas of a %s line, only passwords',
+    async (tool) => {
+      const { commit, run, team } = await openRepository();
+      const outputOf = async (id: string | undefined): Promise<string> =>
+        JSON.stringify((await team.run(`run output ${id} app`)).document);
 
-    commit({ app: { tool, objects } });
-    const planned = await run('plan');
-    expect(planned.text).toContain('prometheus/kube-rbac-proxy:1');
-    const diff = await outputOf(planned.id);
-    expect(diff).toContain('spec.replicas = 1');
-    expect(diff).not.toContain('canary');
+      commit({ app: { tool, objects } });
+      const planned = await run('plan');
+      expect(planned.text).toContain('prometheus/kube-rbac-proxy:1');
+      const diff = await outputOf(planned.id);
+      expect(diff).toContain('spec.replicas = 1');
+      expect(diff).not.toContain('canary');
 
-    const rejected = object('v1/ConfigMap', 'rejected', {}, { labels: { copy: 'canary in yaml' } });
-    commit({ app: { tool, objects: [...objects, rejected] } });
-    const error = await outputOf((await run('plan', 'failed')).id);
-    expect(error).toContain('Invalid value');
-    expect(error).not.toContain('canary');
-  });
+      const rejected = object('v1/ConfigMap', 'rejected', {}, { labels: { copy: 'canary in yaml' } });
+      commit({ app: { tool, objects: [...objects, rejected] } });
+      const error = await outputOf((await run('plan', 'failed')).id);
+      expect(error).toContain('Invalid value');
+      expect(error).not.toContain('canary');
+    },
+  );
 });
