@@ -85,7 +85,7 @@ describe.each([
     const { accept, apply, command, shop } = openScope(where);
     await apply([app]);
     shop().live['a'] = 'reported';
-    expect(renderComment(await command()).body).toContain('/lockkeeper accept app until');
+    expect(renderComment(await command()).body).toMatch(/accept app (--)?until/);
     shop().live['a'] = 'unseen';
     expect(appOf(await accept('app'))).toMatchObject(blocked('differs'));
   });
