@@ -76,7 +76,7 @@ const layers = {
   'functions/tool-job/command': 'history schema cause connections',
   'functions/tool-job/kubernetes': 'access objects rollout * neighbours .',
   'functions/tool-job/kubernetes/helm': 'client release plan apply',
-  'functions/tool-job/terraform': 'output calls prepare plan apply . terragrunt',
+  'functions/tool-job/terraform': 'output calls prepare plan apply upstream . terragrunt',
   'functions/web-app': 'model buttons',
   'functions/web-app/browser': 'lib components',
 };

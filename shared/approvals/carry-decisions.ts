@@ -2,6 +2,7 @@
  * `approve_on_pull_request`: a new request takes over the decisions on a preview or request with the same terms (P7).
  */
 
+import { together } from '../async/together.ts';
 import { definedFields } from '../json/defined-fields.ts';
 import type { Decision } from '../model/approval/decision.ts';
 import type { Hold } from '../model/approval/hold.ts';
@@ -27,8 +28,9 @@ import {
 import { readShownReport } from '../store/approvals/previous-request.ts';
 import { registerRequest } from '../store/approvals/review.ts';
 import type { Assessment } from './assess-plan.ts';
+import { type EarlierStage, isFirstStageOf, laterStacks, previewsOfEarlierStage } from './carry-stages.ts';
 import { evaluateApprovalRequest } from './evaluate-request.ts';
-import { type Candidate, findPreviews, previousCandidate } from './find-sources.ts';
+import { type Candidate, expiryOf, findPreviews, previousCandidate } from './find-sources.ts';
 import { isShown } from './gate/holds-of-run.ts';
 import { readTerms, storeTerms } from './plan-terms.ts';
 
@@ -62,16 +64,23 @@ export async function carryDecisions(
   const { request } = run.approval;
   if (!takesPart(run)) return { approval: { request } };
   const { terms, digest } = await storeTerms(ports, run, document, lines);
-  // A plan that went stale always needs a new approval (I12).
-  if (request.q > 1) return { approval: { request, terms: digest } };
+  const later = laterStacks(lines);
+  if (request.q > 1) {
+    const stages = lines.some(runsUncommitted) ? [] : await previewsOfEarlierStage(ports, run, terms, later);
+    const { approval, shown } = await carryToStage(ports, run, stages, assessment);
+    return { approval: { ...approval, terms: digest }, ...definedFields({ shown }) };
+  }
   // In this order, a preview that another run has just taken is found through that run.
   const previews = await findPreviews(ports, run);
   const previous = await registerRequest(ports, run);
   const candidates = [...previews, ...previousCandidate(ports, run, previous)].map((one) =>
     underHolds(one, assessment),
   );
+  const isSame = await together(
+    candidates.map(async (one) => one.run.approval.terms === digest || isFirstStageOf(ports, one.run, terms, later)),
+  );
   // mutation-point: once.same-terms
-  const same = lines.some(runsUncommitted) ? [] : candidates.filter((one) => one.run.approval.terms === digest);
+  const same = lines.some(runsUncommitted) ? [] : candidates.filter((_one, at) => isSame[at]);
   const taken: Taken[] = [];
   // A user's latest word is on the previous request, so it comes first.
   for (const one of same.toReversed()) taken.push(await take(ports, run, one));
@@ -80,7 +89,7 @@ export async function carryDecisions(
     await closeApprovalRequest(ports, sourceOf(other));
   const sources = taken.flatMap((one) => one.sources);
   const { originalExpiresAt } = taken.find((one) => one.originalExpiresAt !== undefined) ?? {};
-  const explained = await Promise.all(others.map((one) => explain(ports, one, terms)));
+  const explained = await Promise.all(others.map((one) => explain(ports, one, terms, later)));
   const shown = [...taken, ...explained];
   const afterRejection =
     isRejectionOpen(previous) || explained.some(({ isRejected }, at) => isRejected && !others[at]?.run.approval.gate);
@@ -101,8 +110,38 @@ export async function carryDecisions(
   };
 }
 
+/** Copies a preview's approvals once more, to a later stage of the same release. */
+async function carryToStage(
+  ports: Ports,
+  run: RunWithRequest,
+  stages: readonly EarlierStage[],
+  assessment: Assessment,
+): Promise<CarriedRequest> {
+  let { request } = run.approval;
+  const [sources, notes]: [CarrySource[], string[]] = [[], []];
+  for (const { source, preview, approvals, coversThisStage } of stages) {
+    const { lapsed } = underHolds({ run: preview, lapsed: expiryOf(ports, preview) }, assessment);
+    if (lapsed || !coversThisStage) {
+      const why = lapsed ? lapses[lapsed] : 'this stage has other changes than it showed';
+      notes.push(`The approval of ${placeText(source)} no longer counts: ${why}.`);
+      continue;
+    }
+    for (const one of approvals) await copyDecision(ports, run, carriedFrom(source, one));
+    sources.push(source);
+    notes.push(...approvals.map(({ person }) => `${person.name} approved the same changes as ${placeText(source)}.`));
+    request = { ...request, expiresAt: Math.min(request.expiresAt, preview.approval.request.expiresAt) };
+  }
+  return {
+    approval: { request, ...(sources.length > 0 && { carried: { q: request.q, sources } }) },
+    ...(notes.length > 0 && { shown: { notes } }),
+  };
+}
+
 /** A hold voids approvals. A later approval on a rejected pull request answers only that pull request's own hold. */
-function underHolds(candidate: Candidate, { binding, related, hasConcern }: Assessment): Candidate {
+function underHolds<One extends Pick<Candidate, 'run' | 'lapsed'>>(
+  candidate: One,
+  { binding, related, hasConcern }: Assessment,
+): One {
   const { run } = candidate;
   const { review } = run.approval;
   const isOwn = ({ cause }: Hold): boolean => cause.is === 'pull-request' && cause.pullRequest === review?.pullRequest;
@@ -186,6 +225,7 @@ async function explain(
   ports: Ports,
   { run, lapsed, authorshipOf }: Candidate,
   terms: Terms,
+  later: ReadonlySet<string>,
 ): Promise<Shown & { readonly isRejected?: true }> {
   const { verdict, counted } = await evaluateApprovalRequest(ports, run);
   const { digest, pullRequest } = sourceOf(run);
@@ -200,6 +240,8 @@ async function explain(
   // mutation-point: once.difference
   const approved = verdict === 'approve' && counted.length > 0 && !lapsed ? await readTerms(ports, run) : undefined;
   if (!approved) return { notes };
-  const { lines, reasons } = compareTerms(approved, terms);
+  // A stack that has to wait has not lost its changes.
+  const planned = approved.lines.filter(({ id }) => !later.has(id));
+  const { lines, reasons } = compareTerms({ ...approved, lines: planned }, terms);
   return { difference: { ...place, lines, reasons: reasons.slice(0, maxReasons) } };
 }

@@ -80,7 +80,7 @@ async function isTakenByOther({ table }: Pick<Ports, 'table'>, preview: RunWithR
   return other === undefined || hasRequest(other);
 }
 
-const expiryOf = ({ clock }: Pick<Ports, 'clock'>, { approval }: RunWithRequest): 'expired' | undefined =>
+export const expiryOf = ({ clock }: Pick<Ports, 'clock'>, { approval }: RunWithRequest): 'expired' | undefined =>
   // mutation-point: once.expired
   approval.request.expiresAt <= clock.now() ? 'expired' : undefined;
 

@@ -16,6 +16,26 @@ export const reviewOnceMutants: readonly GateMutant[] = [
     edits: [replace('once.incomplete', '$_.length === 0', 'true')],
     test: 'SEC-366',
   },
+  {
+    name: 'a preview with unknown outputs has a green check',
+    edits: [skip('preview.incomplete-check')],
+    test: 'MUT-7170',
+  },
+  {
+    name: 'a preview’s approval covers any later stage',
+    edits: [setValue('stage.same-effects', '() => true')],
+    breaks: 'I7',
+    test: 'MUT-7171',
+  },
+  {
+    name: 'a preview’s approval outlives a stale plan',
+    edits: [setCondition('stage.only-after-wait', '!last')],
+    breaks: 'I12',
+    test: 'MUT-7172',
+  },
+  { name: 'a later stage repeats a change', edits: [setValue('stage.used-once', 'false')], test: 'MUT-7173' },
+  { name: 'a release plans with assumed outputs', edits: [skip('upstream.release-waits')], test: 'MUT-7174' },
+  { name: 'a job saves a plan with assumed outputs', edits: [skip('upstream.never-saved')], test: 'MUT-7175' },
   { name: 'a force push keeps the approval', edits: [anyRevision], test: 'SEC-363' },
   { name: 'model: a force push keeps the approval', edits: [anyRevision], test: 'MUT-367' },
   {

@@ -67,7 +67,7 @@ function documentOf(report: RunReport, facts: PlanFacts | undefined): CommandRes
           ...(report.rollback && { dryRun: true, rollback: report.rollback }),
           ...facts,
           lines,
-          ...definedFields({ ruling, draftRuling }),
+          ...definedFields({ incomplete: report.incomplete, ruling, draftRuling }),
         }
       : { receipt: report };
   return {

@@ -17,11 +17,13 @@ import { type Calls, terraformCalls } from './calls/calls.ts';
 import { lockFileOf } from './calls/locked-providers.ts';
 import type { StreamResult } from './output/call-result.ts';
 import { contentOf, plannedState } from './output/planned-state.ts';
-import { createPlan, planAhead } from './plan/plan.ts';
+import { createPlan, planAhead, showPlan } from './plan/plan.ts';
 import { rejectChangedInputs, rejectPlanOfSpareFolder, type SavePlan, watchPlan } from './plan/saved-plan.ts';
 import { detectVersion, type PreparedRoot, prepareRoot, rejectIgnoredFiles } from './prepare/prepare.ts';
 import { withCachedProviders } from './prepare/provider-cache.ts';
 import { deleteWorkspace, isSimulated, workspaceOf } from './prepare/workspace.ts';
+import { nextState } from './upstream/next-state.ts';
+import { planAssuming } from './upstream/plan-assuming.ts';
 
 /** Terraform and OpenTofu, which take the same arguments and write the same documents. */
 export function terraformDriver(job: StackContext): StackDriver {
@@ -62,8 +64,8 @@ export function terraformDriver(job: StackContext): StackDriver {
 
   async function plan(reported: string): Promise<StackPlan> {
     const save = watch();
-    try {
-      const created = await createPlan(
+    const create = (): Promise<StackPlan> =>
+      createPlan(
         job,
         calls,
         planFile,
@@ -71,7 +73,13 @@ export function terraformDriver(job: StackContext): StackDriver {
         save && ((bytes, json) => save(isSimulated(prepared.workspace) ? Buffer.of() : bytes, json)),
         ahead,
       );
+    try {
+      const created = await (work.assumes ? planAssuming(job, calls, work.assumes, planFile, create) : create());
       if (created.changes.length > 0) rejectPlanOfSpareFolder(job, calls);
+      if (created.changes.length > 0 && work.describesState && !work.targeting) {
+        const { json } = await showPlan(job, calls, planFile, 'plan-failed');
+        return { ...created, next: nextState(job, prepared.backend, created, json) };
+      }
       const isSettled = work.do === 'plan' && created.changes.length === 0 && !work.targeting && !work.destroys;
       const values = isSettled && !work.drift ? valuesOfState(work, await calls.pulledText()) : undefined;
       return values && values !== work.lastApply?.values ? { ...created, values } : created;
@@ -154,7 +162,7 @@ export function terraformDriver(job: StackContext): StackDriver {
     },
     prepare,
     async planAhead() {
-      if (work.lastSeen === undefined || prepared.workspace !== 'existing') return;
+      if (work.lastSeen === undefined || work.assumes || prepared.workspace !== 'existing') return;
       watch();
       ahead = await planAhead(job, calls, planFile);
     },

@@ -12,6 +12,8 @@ import type { StackContext, StackDriver, StackSupport } from '../stack/driver.ts
 import { stackJob } from '../stack/stack-job.ts';
 import { terraformDriver } from './driver.ts';
 import { plannedState } from './output/planned-state.ts';
+import { rethrowMistake } from './upstream/certain-failure.ts';
+import { acceptAssumptions } from './upstream/plan-assuming.ts';
 
 export const supportFor = (createDriver: (job: StackContext) => StackDriver): StackSupport => ({
   checkSource: dropWorkspaceChoice,
@@ -20,7 +22,11 @@ export const supportFor = (createDriver: (job: StackContext) => StackDriver): St
     const driver = createDriver(job);
     return {
       ...driver,
-      prepare: (approved) => driver.prepare(approved).then(() => checkFetchedModules(job.tree, job.root, job.work)),
+      async prepare(approved) {
+        acceptAssumptions(job);
+        await driver.prepare(approved).catch(rethrowMistake);
+        checkFetchedModules(job.tree, job.root, job.work);
+      },
     };
   },
 });

@@ -8,7 +8,7 @@ import { bindLineOp } from '../../runtime/line-call.ts';
 import { enterLease } from '../../store/lease/lease.ts';
 import { isUnselectedLine } from '../inspect/dashboard-selection.ts';
 import { lineKindOf } from '../kinds/line-kinds.ts';
-import { plannedAfterMerge } from '../kinds/plan-result.ts';
+import { plannedAfterMerge, withUnknownOutputs } from '../kinds/plan-result.ts';
 import { unresolvedSecret } from '../values/check-inputs.ts';
 import { findFailedInput, readDependencies, resolveLine } from '../values/inputs.ts';
 import { blockedBy, emptyResult, type LineJob } from '../values/job-outcomes.ts';
@@ -41,7 +41,7 @@ const readLine =
     if (missing?.value.kind === 'unresolved')
       return blockedBy(unresolvedSecret(missing.path, missing.value.ref, secrets.failures));
     const failed = findFailedInput(params, needs) ?? stateInParams(ports, run, params);
-    return failed ? blockedBy(failed) : kind[step](job);
+    return failed ? blockedBy(failed) : withUnknownOutputs(job, await kind[step](job));
   };
 
 export const runPlanJob: LineJob = readLine('plan');

@@ -1,4 +1,6 @@
 import type { JobOutcome } from '../../model/run/lines/line-result.ts';
+import { isAppliedWhole } from '../../model/run/lines/line-spec.ts';
+import { traitsOf } from '../../model/run/purpose/purpose-traits.ts';
 import { needsEffects } from '../../model/run/run.ts';
 import { splitReference } from '../../plan/references.ts';
 import { maxLineBytes, readLedgerLine } from '../../store/ledger/ledger-line.ts';
@@ -7,6 +9,7 @@ import type { InspectContext } from '../inspect/ownership/context.ts';
 import { parentOf } from '../inspect/ownership/parent.ts';
 import { withBuildInputs } from '../redeploy/build-inputs.ts';
 import { withKeptVariables, withPlannedRedeploy } from '../redeploy/promotions.ts';
+import { upstreamReport } from '../stacks/assumptions.ts';
 import { blockedBy, emptyResult } from '../values/job-outcomes.ts';
 import { type PlanJob, refuseOverride } from './line-kind.ts';
 import { changesWithPendingNames, effectsWithPendingNames, namesWithPlaceholders } from './planned-names.ts';
@@ -55,6 +58,20 @@ export function limitSize({ run, line: { spec } }: InspectContext, planned: JobO
   if (size <= maxLineBytes) return planned;
   const message = `The planned changes for line ${spec.id} take ${Math.ceil(size / 1024)} KB. The limit is ${maxLineBytes / 1024} KB per line.`;
   return blockedBy({ code: 'LINE_TOO_LARGE', message });
+}
+
+/** The outputs of stacks that the line uses, and that their plans do not know. */
+export const unknownStackOutputs = ({ pending, needs }: Pick<PlanJob, 'pending' | 'needs'>): string[] =>
+  pending.filter((ref) => needs.some(({ spec }) => isAppliedWhole(spec) && spec.id === splitReference(ref).line));
+
+/** A preview names the unknown outputs of stacks for every kind of line. A stack that was planned has said which it reads. */
+export function withUnknownOutputs(job: PlanJob, planned: JobOutcome): JobOutcome {
+  if (!traitsOf(job.run).assumesOutputs || !('result' in planned)) return planned;
+  const { result } = planned;
+  const unknown = isAppliedWhole(job.line.spec) ? job.pending : unknownStackOutputs(job);
+  if (unknown.length === 0 || result.problem || result.upstream || result.status === 'unchanged') return planned;
+  const changed = [...new Set(unknown.map((ref) => splitReference(ref).line))];
+  return { ...planned, result: { ...result, upstream: upstreamReport(changed, { unknown }) } };
 }
 
 export const waitOf = (ref: string): { readonly waitingOn: string; readonly waitingFor: string } => ({

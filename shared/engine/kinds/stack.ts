@@ -3,16 +3,18 @@ import type { StackOp } from '../../model/op/kinds.ts';
 import { asKind } from '../../model/op/line-kind.ts';
 import { isRollingBack } from '../../model/phase/phase.ts';
 import type { JobOutcome } from '../../model/run/lines/line-result.ts';
+import { traitsOf } from '../../model/run/purpose/purpose-traits.ts';
 import { previousUndoOutcome } from '../apply/intents.ts';
 import { applyStack } from '../stacks/apply.ts';
 import { applyInCluster } from '../stacks/apply-in-cluster.ts';
+import { unknownVariables } from '../stacks/assumptions.ts';
 import { planStack, waitingStack } from '../stacks/plan.ts';
 import { planStackRemoval } from '../stacks/plan-undo.ts';
 import { readUnselectedStack } from '../stacks/read-only.ts';
 import { restoreRelease } from '../stacks/restore.ts';
 import { keptStacks, undoStacks } from '../stacks/undo.ts';
 import type { LineKind, PlanJob } from './line-kind.ts';
-import { planWithLedger, unscannable, waitOf } from './plan-result.ts';
+import { planWithLedger, unknownStackOutputs, unscannable, waitOf } from './plan-result.ts';
 import { initialScopeActivity, quietSince } from './scope-activity.ts';
 
 const stackOf = ({ op }: Pick<PlanJob, 'op'>): StackOp => asKind('stack', op).stack;
@@ -23,7 +25,8 @@ export const stackKind: LineKind<StackEntry> = {
   applyUnselected: (job) => readUnselectedStack(job, stackOf(job)),
 
   async plan(job) {
-    return (await whileWaiting(job)) ?? planWithLedger(job, (read) => planStack(read, stackOf(job)));
+    const waiting = takesUnknownInputs(job) ? undefined : await whileWaiting(job);
+    return waiting ?? planWithLedger(job, (read) => planStack(read, stackOf(job)));
   },
 
   async scan(job) {
@@ -49,6 +52,12 @@ export const stackKind: LineKind<StackEntry> = {
     return { ...undone, ...previousUndoOutcome({ ...job, ledger }), ledger, release: done, stillApplied };
   },
 };
+
+/** A preview can plan a stack whose variables wait for the outputs of other stacks. */
+const takesUnknownInputs = (job: PlanJob): boolean =>
+  traitsOf(job.run).assumesOutputs &&
+  unknownStackOutputs(job).length === job.pending.length &&
+  unknownVariables(job, stackOf(job).of(job.params).tool) !== undefined;
 
 async function whileWaiting(job: PlanJob): Promise<JobOutcome | undefined> {
   const [ref] = job.pending;

@@ -1,17 +1,27 @@
 import type { Problem } from '../../errors/error.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import { isWrite } from '../../model/approval/effect.ts';
-import type { StackPlan } from '../../model/iac/tool-work.ts';
+import type { StackPlan, ToolWork } from '../../model/iac/tool-work.ts';
 import { asStackSpec, stackEntriesIn, stackEntryOf, stackPart } from '../../model/kinds/stack.ts';
 import type { Identity } from '../../model/ledger/identity.ts';
 import type { StackEntry } from '../../model/ledger/stack-entry.ts';
 import type { StackOp } from '../../model/op/kinds.ts';
-import type { CommonResult, JobOutcome, LineResult, StackPart } from '../../model/run/lines/line-result.ts';
+import { pendingIn } from '../../model/op/value.ts';
+import {
+  type CommonResult,
+  type JobOutcome,
+  type KindPart,
+  kindPartOf,
+  type LineResult,
+  type StackPart,
+} from '../../model/run/lines/line-result.ts';
 import type { RunLine } from '../../model/run/lines/run-line.ts';
 import { appliesPlan, isScan } from '../../model/run/purpose/purpose.ts';
 import { traitsOf } from '../../model/run/purpose/purpose-traits.ts';
-import { clusterNotes, type PlannedStatus, setupNote } from '../../model/run/report.ts';
+import { clusterNotes, isSkippedStack, type PlannedStatus, setupNote } from '../../model/run/report.ts';
 import { needsEffects } from '../../model/run/run.ts';
+import { splitReference } from '../../plan/references.ts';
+import { leaves } from '../../plan/resolve.ts';
 import { storeAttributeDigests } from '../../store/approvals/attribute-records.ts';
 import { isAcceptRun } from '../../store/overrides/acceptance.ts';
 import { shownCommand } from '../../text/shell-quote.ts';
@@ -22,6 +32,7 @@ import { blockedBy, emptyResult } from '../values/job-outcomes.ts';
 import type { RunSecrets } from '../values/run-secrets.ts';
 import { secretInIdentity } from '../values/secret-in-identity.ts';
 import { judgeAcceptance } from './accepted-edits.ts';
+import { describesState, isCertainFailure, readAssumptions, storeNextState, upstreamReport } from './assumptions.ts';
 import { inStack, stackChanges, stackEffects, waitingHead, withUnknowns } from './changes/effects.ts';
 import { partlyScannedStack, scannedStack } from './changes/scan-result.ts';
 import { withPolicyBackend } from './job/backend.ts';
@@ -43,14 +54,14 @@ import {
 import { missingOutputs, storeStackOutputs, wantedOutputs } from './job/outputs.ts';
 import { failureProblem, lostProblem } from './job/problem.ts';
 import { blockedChanges, excludedResult, isOverridable, stackDrift, stackNames, stackResult } from './job/result.ts';
-import { runForPlan } from './job/run.ts';
+import { runForPlan, type ToolRunStatus } from './job/run.ts';
 import { checkPlan, findOwnStack } from './state/check-plan.ts';
 import { planAppliedBy } from './state/entry.ts';
 import { withFormerSecrets } from './state/former-secrets.ts';
 import { rememberEdits, withPartsOfLedger } from './state/known-edits.ts';
 import { lastApplyOf } from './state/record.ts';
 import { storeSavedPlan } from './state/saved-plan.ts';
-import { isAppliedUpstream, pendingUpstream } from './upstream.ts';
+import { isAppliedUpstream, isUnapplied, upstreamOf } from './upstream.ts';
 import { skipIfUnchanged } from './when-changed.ts';
 
 export interface StackPlanContext extends InspectContext {
@@ -104,11 +115,63 @@ export async function planStack(
   const problem =
     secretInIdentity(ports, 'The name of a stack', [resolved.identity.key]) ?? checkStackRunnable(job, resolved);
   if (problem) return blockedBy(problem);
-  const upstream = await pendingUpstream(job);
-  const waitingOn = upstream.at(-1);
-  if (waitingOn !== undefined) return { result: { ...(await waitingStack(job, stackOp, upstream)), waitingOn } };
+  // A scan reports on what exists now, so it waits for no other stack.
+  const upstream = isScan(run.kind) ? [] : await upstreamOf(job);
+  const pending = leaves(job.params).flatMap(({ value }) => pendingIn(value));
+  if (pending.length > 0 || upstream.some(isUnapplied))
+    return planBeforeUpstream(job, stackOp, resolved, upstream, pending);
   const skipped = line.tool || isAcceptRun(run, line.spec.id) ? undefined : await skipIfUnchanged(job, resolved);
   if (skipped) return skipped;
+  const ran = await runPlan(job, resolved);
+  return 'later' in ran ? ran : resultOfPlan(job, resolved, ran, isReadValid);
+}
+
+/**
+ * A release waits for the upstream stacks. A preview plans with their planned outputs, and says what it could not know.
+ * @param pending the unknown outputs in the line's variables.
+ */
+async function planBeforeUpstream(
+  job: StackPlanContext,
+  stackOp: StackOp,
+  resolved: ResolvedStack,
+  upstream: readonly RunLine[],
+  pending: readonly string[],
+): Promise<JobOutcome> {
+  const unapplied = upstream.filter(isUnapplied);
+  const ids = unapplied.map(({ spec }) => spec.id);
+  const changed = [...new Set([...ids, ...pending.map((reference) => splitReference(reference).line)])];
+  const waiting = async (more: Pick<LineResult, 'upstream'> & KindPart = {}): Promise<JobOutcome> => ({
+    result: {
+      ...(await waitingStack(job, stackOp, pending.length > 0 ? pending : ids)),
+      ...definedFields({ waitingOn: changed.at(-1), waitingFor: pending.at(-1) }),
+      ...more,
+    },
+  });
+  // mutation-point: upstream.release-waits
+  if (!traitsOf(job.run).assumesOutputs) return waiting();
+  if (unapplied.some(({ result }) => result?.status === 'pending'))
+    return waiting({ upstream: upstreamReport(changed, { unknown: pending }) });
+  const assumed = await readAssumptions(job, resolved, unapplied, upstream);
+  // Nobody applies this plan, so a lock could only make it wait.
+  const ran = await runPlan(job, resolved, { lock: false, ...assumed });
+  if ('later' in ran) return ran;
+  const response = await resultOfPlan(job, resolved, ran);
+  if ('later' in response || 'lost' in ran || ran.outcome.did === 'applied') return response;
+  const { result } = response;
+  if (result.status === 'skipped' || isSkippedStack(result)) return response;
+  const gaps = ran.outcome.did === 'planned' ? (ran.outcome.plan.gaps ?? { today: ids }) : ran.outcome.gaps;
+  const report = upstreamReport(changed, gaps ?? { unknown: pending });
+  if (!result.problem) return { ...response, result: { ...result, upstream: report } };
+  if (isCertainFailure(ran.outcome)) return response;
+  return waiting({ upstream: { ...report, error: result.problem.message }, ...kindPartOf(result) });
+}
+
+function runPlan(
+  job: StackPlanContext,
+  resolved: ResolvedStack,
+  early: Partial<Pick<ToolWork, 'assumes' | 'lock'>> = {},
+): Promise<ToolRunStatus> {
+  const { run, line } = job;
   // A preview of unmerged code must not lock others out of the stack.
   const lock = !isScan(run.kind) && !traitsOf(run).isUnmerged;
   const request = stackRequest(job, resolved, {
@@ -118,10 +181,20 @@ export async function planStack(
     ...lastApplyOf(job, resolved),
     ...wantedOutputs(job.op, line.spec),
     ...driftOptions(job),
+    ...describesState(job),
+    ...early,
   });
-  const ran = await runForPlan(job, line, request);
-  if ('later' in ran) return ran;
-  if (request.ends) return { result: { ...emptyResult, status: 'skipped' } };
+  return runForPlan(job, line, request);
+}
+
+async function resultOfPlan(
+  job: StackPlanContext,
+  resolved: ResolvedStack,
+  ran: Exclude<ToolRunStatus, { later: number }>,
+  isReadValid?: () => Promise<boolean>,
+): Promise<JobOutcome> {
+  const { ports, run, line } = job;
+  if (run.progress.stopping) return { result: { ...emptyResult, status: 'skipped' } };
   if ('lost' in ran) return { result: { ...emptyResult, status: 'error', problem: lostProblem(ran) } };
   const at = { run: run.id, line: line.spec.id };
   const { outcome } = ran;
@@ -162,6 +235,7 @@ export async function planStack(
     ...(takesOver && { notes: { [clusterNotes.adopts]: `${stackLabel(resolved.stack)}, which exists already` } }),
     ...stackPart({
       ...toolResult.record,
+      ...(await storeNextState(job, resolved, outcome.plan)),
       ...(outcome.observed &&
         !isScan(run.kind) && { observed: { ...outcome.observed, ...definedFields({ values: outcome.plan.values }) } }),
     }),

@@ -5,26 +5,21 @@ import { isWrite } from '../../model/approval/effect.ts';
 import { asStackSpec } from '../../model/kinds/stack.ts';
 import type { StackEntry } from '../../model/ledger/stack-entry.ts';
 import type { RunLine } from '../../model/run/lines/run-line.ts';
-import { isScan } from '../../model/run/purpose/purpose.ts';
 import { readRunLine } from '../../store/runs/run-store.ts';
 import type { InspectContext } from '../inspect/ownership/context.ts';
 
 type Linked = Pick<InspectContext, 'ports' | 'run' | 'line'>;
 
-async function upstreamOf({ ports, run, line }: Linked): Promise<RunLine[]> {
+export async function upstreamOf({ ports, run, line }: Linked): Promise<RunLine[]> {
   const found = await together(
     (asStackSpec(line.spec)?.links?.upstream ?? []).map((id) => readRunLine(ports.table, run.id, id)),
   );
   return found.filter((one) => one !== undefined);
 }
 
-/** While planning: the upstream stacks that have to be applied first. A scan reports on what exists now, so it waits for none. */
-export async function pendingUpstream(job: Linked): Promise<string[]> {
-  if (isScan(job.run.kind)) return [];
-  return (await upstreamOf(job))
-    .filter(({ result }) => result?.status !== 'unchanged' && result?.status !== 'applied')
-    .map(({ spec }) => spec.id);
-}
+/** While planning: whether an upstream stack has to be applied first. */
+export const isUnapplied = ({ result }: RunLine): boolean =>
+  result?.status !== 'unchanged' && result?.status !== 'applied';
 
 /** While applying: whether the same approval changes an upstream stack. Older versions planned both at once. */
 export const isPlannedBeforeUpstream = async (job: Linked): Promise<boolean> =>

@@ -53,6 +53,8 @@ export interface StackTool extends Program {
   readonly takesPolicyBackend: boolean;
   /** Whether a plan names the state that it is based on, so that a plan without one shows an empty state. */
   readonly plansNameState: boolean;
+  /** Its jobs can plan with other stacks' planned outputs, and with unknown `variables`. */
+  readonly takesAssumptions?: true;
   /** A stack's configuration can switch it off. Its jobs then end with the cause `excluded`. */
   readonly canExclude?: true;
   /** What `--target` and `--replace` accept. Absent if the tool has neither. */

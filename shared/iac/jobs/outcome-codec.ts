@@ -6,7 +6,7 @@
 import { z } from 'zod';
 import { driftCauses, setApartReasons, statuses } from '../../drift/format/record.ts';
 import { codec } from '../../json/codec.ts';
-import { tryParseJson } from '../../json/json-value.ts';
+import { isJsonText, tryParseJson } from '../../json/json-value.ts';
 import { editKinds, editStatuses } from '../../model/iac/known-edit.ts';
 import { maxDigestsLength, maxParts, maxSampled } from '../../model/iac/state-facts.ts';
 import { type JobOutcome, type JobResult, type StackResult, toolWarnings } from '../../model/iac/tool-work.ts';
@@ -98,6 +98,22 @@ const kept = z.array(z.object({ address: text, reason: text })).optional();
 
 const digests = z.array(z.string().regex(/^[0-9a-f]{16}$/)).max(maxAttributeDigests);
 
+const jsonText = z.string().refine(isJsonText);
+const plannedOutputs = z.record(
+  text,
+  z.object({ value: jsonText, type: jsonText.optional(), unknown: jsonText.optional(), sensitive: z.boolean() }),
+);
+const next = z.object({
+  addresses: z.array(z.object({ backend: text, workspace: text, settings: z.record(text, z.array(text)) })),
+  outputs: plannedOutputs,
+  before: plannedOutputs.optional(),
+  changesOutputs: z.boolean(),
+  changesResources: z.boolean(),
+  hasLineBackend: z.literal(true).optional(),
+  workspace: text.optional(),
+});
+const gaps = z.object({ unknown: z.array(text), today: z.array(text), dataSources: z.array(text) }).partial();
+
 const plan = z.object({
   diff: z.string().optional(),
   attributes: z.object({ changed: digests, uncertain: digests, displaced: digests }).optional(),
@@ -110,6 +126,8 @@ const plan = z.object({
   saved: z.object({ bytes: z.base64(), sha256: z.string().regex(/^[0-9a-f]{64}$/) }).optional(),
   outputs,
   current: outputs.optional(),
+  next: next.optional(),
+  gaps: gaps.optional(),
   version: text,
   unvalidated: text.optional(),
   stateOnly: z.array(text).optional(),
@@ -192,6 +210,8 @@ const failure = z.object({
   postgres: postgresError.optional(),
   unconnected: z.literal(true).optional(),
   schema: schemaRecord,
+  gaps: gaps.optional(),
+  isCertain: z.literal(true).optional(),
   planned: plan.optional(),
   drift: z.array(drift).optional(),
   state: state.optional(),

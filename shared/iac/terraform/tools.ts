@@ -22,6 +22,7 @@ export const terraform: StackTool = {
   stackVariable: 'TF_WORKSPACE',
   takesPolicyBackend: true,
   plansNameState: true,
+  takesAssumptions: true,
   address: { pattern: new RegExp(`^${step}(?:\\.${step})+$`, 'u'), example: 'module.app.aws_instance.web["blue"]' },
   programsOf,
   detection: async () => (await import('./cli/init/find-roots.ts')).detection,

@@ -7,6 +7,7 @@ import type { PostgresError } from '../schema/postgres-error.ts';
 import type { ClusterWork, Hook, HookChange, KeptObject, TakenObject } from './cluster-work.ts';
 import type { KnownEdit } from './known-edit.ts';
 import type { AppliedValues, StateFacts } from './state-facts.ts';
+import type { Assumptions, NextState, UpstreamGaps } from './upstream.ts';
 
 /** The name of a stack tool's program, and its key in `shared/iac/stack-tools.ts`. */
 export type Tool = string;
@@ -168,6 +169,10 @@ export interface ToolWork extends JobWork {
   readonly knownEdits?: readonly KnownEdit[];
   /** Makes the job report what an apply outside Lockkeeper has changed since. */
   readonly lastApply?: LastApply;
+  /** In a preview: a plan with changes returns `next`. */
+  readonly describesState?: true;
+  /** In a preview: what the plans of upstream stacks know. */
+  readonly assumes?: Assumptions;
 }
 
 interface LastApply {
@@ -306,6 +311,10 @@ export interface ToolFailure {
   readonly unconnected?: true;
   /** For a command: what it did to its database. */
   readonly schema?: SchemaRecord;
+  /** With `assumes`: what the plan could not know. */
+  readonly gaps?: UpstreamGaps;
+  /** The plan would also fail once the upstream stacks are applied. */
+  readonly isCertain?: true;
   /** The plan, if planning finished before the failure. */
   readonly planned?: StackPlan;
   /** For a failed plan: the resources in the state, as drift records with `fellBackFrom`. */
@@ -348,6 +357,9 @@ export interface StackPlan {
   readonly outputs: Readonly<Record<string, StackOutput>>;
   /** For a line in a cluster: its outputs if the plan is not applied. */
   readonly current?: Readonly<Record<string, StackOutput>>;
+  readonly next?: NextState;
+  /** With `assumes`: what the plan could not know. */
+  readonly gaps?: UpstreamGaps;
   readonly version: string;
   /** Why the changes marked `unvalidated` are, such as "the namespace does not exist yet". */
   readonly unvalidated?: string;

@@ -10,6 +10,7 @@ import type { Ruling } from '../approval/ruling.ts';
 import type { Unreleased } from '../approval/unreleased.ts';
 import type { ApprovalChannel } from '../config/policy.ts';
 import type { RequestedChanges } from '../dashboard/requested-changes.ts';
+import type { UpstreamReport } from '../iac/upstream.ts';
 import type { DriftItem } from '../ledger/drift.ts';
 import type { ShownChange } from '../op/resource.ts';
 import type { ShownValue } from '../op/value.ts';
@@ -110,6 +111,8 @@ export interface LineReport {
   readonly waitingFor?: string;
   /** The line that this line waits for. */
   readonly waitingOn?: string;
+  /** Previews only: what its plan assumes about stacks that are not applied yet. */
+  readonly upstream?: UpstreamReport;
   /** How many resources a removal deleted. A stack counts once. */
   readonly removed?: number;
   readonly manual?: ManualTodo;
@@ -277,6 +280,8 @@ export interface RunReport {
   /** A failed line stopped only its dependants, and finished lines stay. */
   readonly onFailure?: 'continue';
   readonly lines: readonly LineReport[];
+  /** Previews only: the lines whose plans may change once their upstream stacks are applied. */
+  readonly incomplete?: readonly string[];
   readonly drift: readonly DriftItem[];
   /** Only in a plan that can be approved: the outside edits that it undoes. */
   readonly overwrites?: readonly Overwrite[];
@@ -331,6 +336,10 @@ export interface RunReport {
   /** How many resources the scope manages after the run. */
   readonly managed: number;
 }
+
+/** Whether a preview lacks something of the line's plan that only the apply of its upstream stacks can tell. */
+export const isIncompleteLine = ({ upstream, status }: Pick<LineReport, 'upstream' | 'status'>): boolean =>
+  upstream !== undefined && (status === 'pending' || (upstream.unknown ?? upstream.today) !== undefined);
 
 /** The note on a stack that `when_changed` skipped. */
 export const skippedStackNote = 'not planned';

@@ -176,6 +176,8 @@ export function conclusionOf(report: RunReport): CheckConclusion {
     return isRefused || (previewState.state === 'expired' && previewState.incomplete) ? 'failure' : 'neutral';
   }
   if (isUnapproved(report)) return 'action_required';
+  // mutation-point: preview.incomplete-check
+  if (report.incomplete && report.status === 'complete') return 'neutral';
   if (report.selection && !report.promotion?.verifies && report.status === 'complete') return 'neutral';
   return report.status === 'partial' && waitsForManualStep(report) ? 'action_required' : conclusions[report.status];
 }

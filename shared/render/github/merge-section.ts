@@ -79,7 +79,7 @@ function verdictOf(report: ReadReport): Verdict {
   const unplanned = unplannedLines(report).length;
   if (unplanned > 0 && unplanned === report.lines.length && changes.length === 0)
     return { state: 'incomplete', title: `Not planned: ${planned}` };
-  if (unplanned > 0 || report.warnings.some(({ code }) => code === 'SECRET_STAND_IN'))
+  if (unplanned > 0 || report.incomplete || report.warnings.some(({ code }) => code === 'SECRET_STAND_IN'))
     return { state: 'incomplete', title: `Partly planned: ${planned}` };
   if (changes.length === 0) return { state: 'planned', title: 'No changes' };
   return { state: changes.some(destroysResource) ? 'destructive' : 'planned', title: planned };
@@ -98,6 +98,8 @@ const ranks = { errors: 0, destroys: 1, gaps: 2, decision: 3, counts: 4, notes: 
 const places: { readonly [Name in SectionName]?: keyof typeof ranks | 'none' } = {
   problems: 'errors',
   losses: 'destroys',
+  incomplete: 'gaps',
+  assumed: 'hints',
   review: 'decision',
   request: 'decision',
   values: 'hints',
@@ -126,6 +128,7 @@ function blocksOf(report: ReadReport): Block[] {
     ...sectionsAt('destroys'),
     { ...destructiveBlock(report), rank: ranks.destroys, share: 0.7 },
     { ...unplannedBlock(report), rank: ranks.gaps, share: 0.3 },
+    ...sectionsAt('gaps'),
     ...sectionsAt('notes'),
     { ...countsTable(report), rank: ranks.counts },
     // Short lines are shown whole before a long one takes the rest.

@@ -32,6 +32,8 @@ export interface StatusBlock {
   readonly managed: number;
   /** The run is partial. The first ten lines that it names. */
   readonly only?: readonly string[];
+  /** How many lines of a preview are not fully known. */
+  readonly incomplete?: number;
   readonly code?: string;
   readonly hint?: string;
   /** The open or most recent approval request. */
@@ -103,6 +105,7 @@ function blockOf(report: RunReport, lines: readonly LineReport[], hints: boolean
     scope: short(scope),
     commit: short(commit),
     managed,
+    ...(report.incomplete && { incomplete: report.incomplete.length }),
     ...(report.selection && { only: report.selection.only.slice(0, 10).map((line) => line.slice(0, 64)) }),
     ...(problem ? { code: problem.code, hint: short(hintOf(problem)) } : {}),
     ...approvalFields(report),

@@ -116,6 +116,11 @@ const line = z.looseObject({
   problem: problem.optional(),
   waitingFor: text.optional(),
   waitingOn: text.optional(),
+  upstream: z
+    .looseObject({ unknown: texts, today: texts, dataSources: texts, error: text })
+    .partial()
+    .extend({ changed: texts })
+    .optional(),
   manual: z.looseObject({ title: text, instructions: text, confirm: text.optional() }).optional(),
   notes: z.record(text, text).optional(),
   earlier: texts.optional(),

@@ -6,7 +6,7 @@ import { everyProblem } from '../../errors/details.ts';
 import type { DriftItem } from '../../model/ledger/drift.ts';
 import { isWithheld } from '../../model/run/preview-state.ts';
 import { isRemoval } from '../../model/run/purpose/purpose.ts';
-import { clusterNotes, type ManualTodo, setupNote } from '../../model/run/report.ts';
+import { clusterNotes, isIncompleteLine, type ManualTodo, setupNote } from '../../model/run/report.ts';
 import { decisionTexts, expirySteps, resourceLabelsOf, stopText } from '../text/approval/approval-text.ts';
 import { shownRulings } from '../text/approval/ruling-text.ts';
 import { commitName } from '../text/commit-text.ts';
@@ -21,6 +21,7 @@ import { recoveryItems } from '../text/run/recovery-text.ts';
 import { rollbackAdvice } from '../text/run/rollback-text.ts';
 import { selectionTexts } from '../text/run/selection.ts';
 import { isUnmanaged, unmanagedText } from '../text/run/unmanaged.ts';
+import { upstreamText } from '../text/run/upstream-text.ts';
 import type { ReadReport } from '../text/shown-report.ts';
 import { isToolLine, summaryHint, valuesHint } from '../text/values-hint.ts';
 import { type Item, listSection, type Markup, type Section } from './section.ts';
@@ -73,6 +74,7 @@ export function resultSections(report: ReadReport, markup: Markup): Section[] {
   return [
     manualSection(report, markup),
     problemsSection(report),
+    ...upstreamSections(report, markup),
     ...(started ? [] : [...rulingSections(report, markup), stopsSection(report, markup)]),
     listSection(
       {
@@ -154,6 +156,20 @@ function problemsSection(report: ReadReport): Section {
     })),
   ];
   return { name: 'problems', kind: 'problems', importance, noun: 'error', items };
+}
+
+function upstreamSections({ lines }: ReadReport, { message }: Markup): Section[] {
+  const items = (isIncomplete: boolean): Item[] =>
+    lines
+      .filter((line) => isIncompleteLine(line) === isIncomplete)
+      .flatMap((line) => (line.upstream ? [{ text: message(upstreamText(line, line.upstream)), line: line.id }] : []));
+  return [
+    listSection(
+      { name: 'incomplete', importance, noun: 'incomplete line', glyph: '⏳', title: 'Not known yet' },
+      items(true),
+    ),
+    listSection({ name: 'assumed', importance: 'normal', noun: 'note on a dependency' }, items(false)),
+  ];
 }
 
 const rulingSections = (report: ReadReport, { prose }: Markup): Section[] =>

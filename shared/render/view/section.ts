@@ -112,6 +112,8 @@ export type SectionName =
   | 'commits'
   | 'manual'
   | 'problems'
+  | 'incomplete'
+  | 'assumed'
   | 'rules'
   | 'draft-rules'
   | 'stops'

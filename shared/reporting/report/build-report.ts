@@ -23,7 +23,13 @@ import {
   selectionOf,
 } from '../../model/run/purpose/purpose.ts';
 import { isVerification } from '../../model/run/purpose/selection.ts';
-import type { LineReport, ManualTodo, RunReport, RunStatus } from '../../model/run/report.ts';
+import {
+  isIncompleteLine,
+  type LineReport,
+  type ManualTodo,
+  type RunReport,
+  type RunStatus,
+} from '../../model/run/report.ts';
 import { reportedHotfixes } from '../../model/run/reported-hotfixes.ts';
 import { hasCrashed, kindOf, type Run } from '../../model/run/run.ts';
 import { protectedIn } from '../../model/run/run-settings.ts';
@@ -57,11 +63,8 @@ export function mergedResult(line: RunLine): LineResult {
 
 function lineReport(line: RunLine, redeploys: readonly RunLine[], { inputs: all, earlier }: ReportInput): LineReport {
   const { spec } = line;
-  const { status, changes, outputs, problem, waitingFor, waitingOn, removed, manual, notes } = withRestoreRedeploy(
-    line,
-    withRedeployResult(line, mergedResult(line), redeploys),
-    redeploys,
-  );
+  const { status, changes, outputs, problem, waitingFor, waitingOn, upstream, removed, manual, notes } =
+    withRestoreRedeploy(line, withRedeployResult(line, mergedResult(line), redeploys), redeploys);
   // A line goes back before its dependency, which can then block it in a later plan.
   const mayBeDone = status === 'unchanged' || (spec.rollback && isHeldByDependency(mergedResult(line)));
   const [inputs, before] = [all?.get(spec.id), mayBeDone ? earlier?.get(spec.id) : undefined];
@@ -73,7 +76,7 @@ function lineReport(line: RunLine, redeploys: readonly RunLine[], { inputs: all,
     ...(spec.override && { provider: spec.override }),
     ...(inputs ? { inputs } : {}),
     ...(problem ? { problem } : {}),
-    ...definedFields({ waitingFor, waitingOn, removed, schema, forecast }),
+    ...definedFields({ waitingFor, waitingOn, upstream, removed, schema, forecast }),
     ...(manual ? { manual: withoutFingerprint(manual) } : {}),
     ...(notes && Object.keys(notes).length > 0 ? { notes } : {}),
     ...(before ? { earlier: before } : {}),
@@ -220,6 +223,7 @@ export function buildReport(run: Run, input: ReportInput): RunReport {
   const problem =
     reason && (hasOwnAdvice(reason) ? reason : withAdvice(reason, ...adviceOfRun(run, reason, results, input)));
   const head = run.approval.consumed?.head ?? input.stops?.find((stop) => stop.head)?.head;
+  const incomplete = merged.filter(({ result }) => isIncompleteLine(result)).map(({ spec }) => spec.id);
   const report: RunReport = {
     format: 1,
     run: run.id,
@@ -245,6 +249,7 @@ export function buildReport(run: Run, input: ReportInput): RunReport {
       .map((line) => lineReport(line, redeploys, input))
       .map((line) => (line.problem ? { ...line, problem: withOtherScope(run, line.problem) } : line))
       .map((line) => (endedUnsuccessfully(input.status) ? withoutConfirm(line) : line)),
+    ...(incomplete.length > 0 && { incomplete }),
     drift: [...mergeLineDrift(input.lines.map((line, at) => driftOf(line, results[at]))), ...(input.drift ?? [])],
     ...overwriteFields(run, input),
     warnings: collectWarnings(run, merged, head),

@@ -39,6 +39,7 @@ const rules: Readonly<Record<Folder, Rule> & Record<`${Folder}/${string}`, Rule>
   'plans/values': eachReferrer,
   'plans/saved': () => ({ is: 'referrer' }),
   'plans/saved/json': ofRun,
+  'plans/saved/outputs': ofRun,
   tools: () => undefined,
   'tools/apply': ofMailbox,
   'tools/plan': ofMailbox,

@@ -22,6 +22,7 @@ import { recordPlanDiffs } from '../../store/runs/lines/plan-diffs.ts';
 import { queueStep } from '../../store/runs/phase.ts';
 import { readCurrentReport, storeReport } from '../../store/runs/reports.ts';
 import { saveRunOrRetry } from '../../store/runs/run-store.ts';
+import { listed } from '../../text/quoted.ts';
 
 interface Reviewed {
   readonly run: Run;
@@ -108,6 +109,8 @@ function gapOf({ spec, result }: RunLine): string | undefined {
   if (deferred !== undefined) return `Line ${id} is planned only after the merge: ${deferred}.`;
   if (!result || result.problem || result.status === 'skipped') return `Line ${id} could not be planned.`;
   if (stack && result.status === 'pending') return `Line ${id} can be planned only once its dependencies are applied.`;
+  const unknown = stack && result.upstream?.unknown;
+  if (unknown) return `Line ${id} uses outputs that are not known yet: ${listed(unknown)}.`;
   if (stack?.inexact && !isSkippedStack(result))
     return `Line ${id} was planned without the real value of ${stack.inexact.join(', ')}.`;
   return undefined;

@@ -5,10 +5,15 @@ import { createProcessRunner } from '../../../functions/tool-job/process/run-too
 import type { ToolOutcome } from '../../../shared/model/iac/tool-work.ts';
 import type { Harness } from './harness.ts';
 
-/** Makes the harness run its tool jobs with the real drivers, in this process and below `folder`. */
-export function runRealJobs(harness: Harness, folder: string, runs = createProcessRunner): void {
+/** Makes the harness run its tool jobs with the real drivers, in this process and below `folder`. `programs` is their `PATH`. */
+export function runRealJobs(
+  harness: Harness,
+  folder: string,
+  runs = createProcessRunner,
+  programs = '/usr/bin:/bin',
+): void {
   harness.runner.tool = (work) => {
-    const path = mkdtempSync(join(folder, 'job-'));
+    const path = mkdtempSync(join(folder, 'lockkeeper-tool-'));
     return executeWork(work, {
       folder: {
         path,
@@ -17,7 +22,7 @@ export function runRealJobs(harness: Harness, folder: string, runs = createProce
         remove: async () => rmSync(path, { recursive: true }),
       },
       object: async (name) => harness.bucket.bodies(name).at(-1),
-      path: '/usr/bin:/bin',
+      path: programs,
       began: new Date(harness.clock.now()).toISOString(),
       ending: new AbortController().signal,
       graceMs: 0,

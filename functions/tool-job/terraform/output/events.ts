@@ -1,5 +1,6 @@
 import { stripVTControlCharacters } from 'node:util';
 import { valueAt } from '../../../../shared/json/attribute-path.ts';
+import { definedFields } from '../../../../shared/json/defined-fields.ts';
 import { isMap, type Json, tryParseJson } from '../../../../shared/json/json-value.ts';
 import type { StackAction } from '../../../../shared/model/iac/tool-work.ts';
 
@@ -9,6 +10,8 @@ export interface ToolDiagnostic {
   readonly summary: string;
   readonly detail: string;
   readonly address?: string;
+  /** The attribute that an object lacks. */
+  readonly path?: string;
   /** Relative to the folder that the tool ran in. */
   readonly file?: string;
   readonly line?: number;
@@ -93,19 +96,30 @@ function parseStep(event: 'begun' | 'done' | 'broken', value: Json): ToolEvent |
 
 function parseDiagnostic(value: Json): ToolEvent | undefined {
   const diagnostic = valueAt(value, ['diagnostic']);
-  const address = textOf(diagnostic, 'address');
+  const address = textOf(diagnostic, 'address') || blockAddress(textOf(diagnostic, 'snippet', 'context'));
+  const detail = textOf(diagnostic, 'detail') ?? '';
   const [file, line] = [valueAt(diagnostic, ['range', 'filename']), valueAt(diagnostic, ['range', 'start', 'line'])];
   return {
     event: 'diagnostic',
     diagnostic: {
       severity: textOf(diagnostic, 'severity') === 'warning' ? 'warning' : 'error',
       summary: textOf(diagnostic, 'summary') ?? '',
-      detail: textOf(diagnostic, 'detail') ?? '',
-      ...(address === undefined || address === '' ? {} : { address }),
+      detail,
+      ...definedFields({ address, path: missingAttribute(detail) }),
       ...(typeof file === 'string' && typeof line === 'number' ? { file, line } : {}),
     },
   };
 }
+
+/** An error in an expression has no address, but names its block, as `resource "aws_vpc" "main"`. */
+function blockAddress(context = ''): string | undefined {
+  const words = /^(resource|data|module|output) "([\w-]+)"(?: "([\w-]+)")?$/.exec(context)?.slice(1);
+  return words?.filter((word, at) => word !== undefined && (at > 0 || word !== 'resource')).join('.');
+}
+
+/** The name is written in the code, so it is no value. */
+const missingAttribute = (detail: string): string | undefined =>
+  /This object does not have an attribute named "([\w-]{1,200})"/.exec(detail)?.[1];
 
 const terragruntPrefix = /^\d\d:\d\d:\d\d\.\d{3} (?:ERROR {2}|STDERR )(?:\[[^\]\n]*\] )?(?:(?:tofu|terraform): )?/gm;
 
@@ -126,6 +140,7 @@ export function diagnosticsInText(text: string): ToolDiagnostic[] {
       severity: 'error',
       summary: summary.trim(),
       detail,
+      ...definedFields({ path: missingAttribute(detail) }),
       ...(file === undefined ? {} : { file, line: Number(line) }),
     };
   });

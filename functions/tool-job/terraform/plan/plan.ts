@@ -131,6 +131,7 @@ function rejectUndeclaredVariables({ variables, root }: StackContext['work'], pl
   throw new ToolFailed({
     cause: 'plan-failed',
     message: `The root ${root.path} declares no variable ${undeclared.join(', ')}; it declares ${known}.`,
+    isCertain: true,
   });
 }
 

@@ -23,6 +23,7 @@ import { validateVersion } from '../../stack/validate.ts';
 import { terraformDriver } from '../driver.ts';
 import { supportFor } from '../job.ts';
 import { callFailed } from '../output/call-result.ts';
+import { type AssumedUnits, assumeUnits, withUnitGaps, withUnits } from './assume-units.ts';
 import { checkArguments, droppedVariables } from './extra-arguments.ts';
 import { isUnit, listUnits, unitGenerator } from './generate-units.ts';
 import { configurationFiles, removeMockOutputs } from './remove-mocks.ts';
@@ -33,6 +34,7 @@ export const terragruntJob = stackJob({ ...supportFor(terragruntDriver), generat
 export function terragruntDriver(job: StackContext): StackDriver {
   let engine: StackDriver;
   let unit: Unit;
+  let units: AssumedUnits | undefined;
   let hadMocks = false;
   let hasArguments = false;
   const explain = (error: unknown): Promise<never> =>
@@ -47,10 +49,11 @@ export function terragruntDriver(job: StackContext): StackDriver {
     const files = configurationFiles(job.source);
     // A destroy writes no input, and may need mocks once its dependency is gone.
     hadMocks = !job.work.destroys && removeMockOutputs(files);
+    units = job.work.assumes && (await assumeUnits(job, job.work.assumes, files));
     await rejectExcludedUnit(job, files);
     hasArguments = files.some((file) => readFileSync(file, 'utf8').includes('extra_arguments'));
     unit = await readUnit(job);
-    engine = terraformDriver(engineContext(job, unit));
+    engine = terraformDriver(engineContext(job, unit, units));
     await engine.version();
     await engine.prepare(approved);
   }
@@ -62,7 +65,7 @@ export function terragruntDriver(job: StackContext): StackDriver {
         await engine.discard?.();
         throw error;
       });
-    return created;
+    return units ? { ...created, gaps: withUnitGaps(created.gaps, units) } : created;
   }
   return {
     async version() {
@@ -100,6 +103,7 @@ function withMocksNamed(error: unknown, { work, log }: StackContext): unknown {
     !(error instanceof ToolFailed) ||
     !isMissing ||
     error instanceof MocksRefused ||
+    error.failure.isCertain ||
     error.failure.cause === 'excluded'
   )
     return error;
@@ -117,12 +121,12 @@ async function readUnit(job: StackContext): Promise<Unit> {
   return unit;
 }
 
-function engineContext(job: StackContext, unit: Unit): StackContext {
-  const { version: _ofTerragrunt, ...work } = job.work;
+function engineContext(job: StackContext, unit: Unit, units: AssumedUnits | undefined): StackContext {
+  const { version: _ofTerragrunt, assumes, ...work } = job.work;
   return {
     ...job,
     root: unit.folder,
-    work: { ...work, tool: unit.engine },
+    work: { ...work, tool: unit.engine, ...(assumes && units && { assumes: withUnits(assumes, units) }) },
     run: throughTerragrunt(job, unit.folder),
     runsScripts: true,
     droppedVariables: () => droppedVariables(job, unit),

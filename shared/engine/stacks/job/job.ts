@@ -74,6 +74,8 @@ export type StackCommand = Pick<
   | 'lastApply'
   | 'takesOver'
   | 'restores'
+  | 'describesState'
+  | 'assumes'
 >;
 
 /**

@@ -8,7 +8,7 @@ import { sha256 } from '../../../json/sha256.ts';
 import type { BackendConfig } from '../../../model/iac/tool-work.ts';
 
 /** Settings that select a state, across the built-in backends. Stack identities depend on this list: changing it re-identifies stacks. */
-const locationKeys: ReadonlySet<string> = new Set([
+export const locationKeys: ReadonlySet<string> = new Set([
   ...[
     'bucket',
     'key',

@@ -38,7 +38,7 @@ export const readDeclarations = (folder: string, tool: string): Declarations =>
   declarationsIn(readModuleFiles(folder, tool));
 
 /** A module's texts by file name. Only OpenTofu reads `.tofu` files, and each hides the `.tf` file of the same name. */
-function readModuleFiles(folder: string, tool: string): Record<string, string> {
+export function readModuleFiles(folder: string, tool: string): Record<string, string> {
   const names = readdirSync(folder).filter(isConfigurationFile);
   const isRead = (name: string): boolean =>
     /\.tofu(?:\.json)?$/.test(name)

@@ -78,6 +78,9 @@ const locationVariables: Readonly<Record<string, Readonly<Record<string, string>
   cloud: { organization: 'TF_CLOUD_ORGANIZATION', hostname: 'TF_CLOUD_HOSTNAME' },
 };
 
+export const locationVariablesOf = ({ type }: Backend): Readonly<Record<string, string>> =>
+  (Object.hasOwn(locationVariables, type) && locationVariables[type]) || {};
+
 /**
  * Identifies where a state is kept, however the root, the line and the policy combine to select it.
  * @param backend as `init` recorded it.
@@ -90,7 +93,7 @@ export function stateLocation(
 ): string | undefined {
   const { type, config } = backend;
   const unused = workspace === undefined ? ['workspace_dir', 'workspace_key_prefix'] : type === 'local' ? ['path'] : [];
-  const variables = Object.entries(Object.hasOwn(locationVariables, type) ? (locationVariables[type] ?? {}) : {});
+  const variables = Object.entries(locationVariablesOf(backend));
   const given = Object.entries(config ?? {}).filter(([name]) => locatesState(name) && !unused.includes(name));
   const settings = [...variables.map(([name, variable]) => [name, environment[variable]] as const), ...given]
     .filter(([, value]) => value !== undefined && value !== null && value !== '')

@@ -7,6 +7,7 @@ import type { AcceptedDrift } from '../../approval/plan-document.ts';
 import type { Scalar } from '../../config/plan.ts';
 import type { HookChange } from '../../iac/cluster-work.ts';
 import type { EncryptedObjectRef } from '../../iac/tool-work.ts';
+import type { UpstreamReport } from '../../iac/upstream.ts';
 import type { DriftItem } from '../../ledger/drift.ts';
 import type { ShownChange } from '../../op/resource.ts';
 import type { ScannedLine } from '../../scan/scanned-line.ts';
@@ -45,6 +46,7 @@ export interface CommonResult {
   readonly drift?: readonly DriftItem[];
   readonly waitingFor?: string;
   readonly waitingOn?: string;
+  readonly upstream?: UpstreamReport;
   /** How many resources a removal deleted. A stack counts once. */
   readonly removed?: number;
   readonly notes?: Readonly<Record<string, string>>;

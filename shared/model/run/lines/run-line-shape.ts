@@ -93,6 +93,7 @@ const result = record(
     warnings: listOf(problem),
     drift: maps,
     waitingFor: text,
+    upstream: record({ changed: texts }, { unknown: texts, today: texts, dataSources: texts, error: text }),
     notes: isPlainMap,
     next: maps,
     manual: isPlainMap,

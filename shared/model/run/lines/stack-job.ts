@@ -85,6 +85,8 @@ export interface StackJobRecord extends JobRecord {
   readonly saved?: SavedPlanArtifact;
   /** The tool's JSON of the plan, for Conftest. Like the saved plan, it holds secrets. */
   readonly json?: EncryptedArtifact;
+  /** In a preview: the `NextState` of an upstream stack, under the run's key. */
+  readonly next?: EncryptedArtifact;
   /** The state that a plan job found. */
   readonly observed?: StateFacts;
   /** See {@link StateFacts.parts}. */

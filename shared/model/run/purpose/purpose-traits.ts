@@ -47,6 +47,8 @@ export interface PurposeTraits {
   readonly isUnmerged: boolean;
   /** It plans the result of a merge, with only the policy's read-only credentials and secrets. */
   readonly hasReadOnlyAccess: boolean;
+  /** It plans a stack before the stacks that it depends on are applied, with the outputs that their plans know. */
+  readonly assumesOutputs: boolean;
   /** The repository is gone, so an administrator's command replaces the approval. */
   readonly retires: boolean;
 }
@@ -67,13 +69,15 @@ const removes: Family = {
   onlyReads: false,
   isUnmerged: false,
   hasReadOnlyAccess: false,
+  assumesOutputs: false,
   retires: false,
 };
 const repairsLedger: Family = removes;
 const handsOver: Family = { ...removes, keepsResources: true };
 const goesBack: Family = { ...removes, appliesReleased: true, isPartial: true };
 const reads: Family = { ...removes, onlyReads: true };
-const plansMerge: Family = { ...reads, isUnmerged: true, hasReadOnlyAccess: true };
+const previews: Family = { ...reads, assumesOutputs: true };
+const plansMerge: Family = { ...previews, isUnmerged: true, hasReadOnlyAccess: true };
 const releases: Family = {
   ...removes,
   releasesCommit: true,
@@ -114,10 +118,10 @@ export const purposeTraits: Readonly<Record<PurposeName, PurposeTraits>> = {
     word: 'verification',
     check: 'verify',
   },
-  plan: { ...reads, intent: 'plan', format: 1, word: 'plan', check: 'none' },
+  plan: { ...previews, intent: 'plan', format: 1, word: 'plan', check: 'none' },
   'merge-preview': { ...plansMerge, intent: 'plan', format: 3, word: 'merge preview', check: 'after-merge' },
   'branch-plan': { ...plansMerge, intent: 'plan', format: 3, word: 'plan', check: 'none' },
-  'local-branch-plan': { ...reads, isUnmerged: true, intent: 'plan', format: 1, word: 'plan', check: 'none' },
+  'local-branch-plan': { ...previews, isUnmerged: true, intent: 'plan', format: 1, word: 'plan', check: 'none' },
   exec: { ...reads, usesLiveCommits: true, intent: 'plan', format: 7, word: 'exec', check: 'none' },
   scan: { ...reads, usesLiveCommits: true, intent: 'drift', format: 4, word: 'scan', check: 'none' },
   destroy: { ...removes, intent: 'destroy', format: 1, word: 'destroy', check: 'environment' },

@@ -203,9 +203,16 @@ const unchangedTitle = ({ lines }: RunReport): string =>
     ? 'Nothing to change: no line applies to this environment'
     : `Nothing to change in ${count(lines.length, 'line')}`;
 
+const incompleteText = (report: RunReport): string =>
+  [
+    ...countByChangeType(plannedChanges(report)).map(([type, n]) => changeCountLabels[type](n)),
+    `${count(report.incomplete?.length ?? 0, 'line')} not fully known`,
+  ].join(', ');
+
 function planOutcome(report: RunReport): Outcome {
   const plan = report.rollback ? 'Dry run' : 'Plan';
   if (report.status === 'failed') return { glyph: '❌', title: `${plan} failed${cause(report)}` };
+  if (report.incomplete) return { glyph: '⏳', title: `Incomplete plan: ${incompleteText(report)}` };
   const hasChanges = report.lines.some((line) => line.status !== 'unchanged');
   if (!hasChanges) return { glyph: '🔎', title: unchangedTitle(report) };
   const left = report.lines.flatMap(({ changes }) => changes).filter(({ kind }) => kind === 'unchanged').length;
