@@ -106,8 +106,8 @@ describe('webhook responses', () => {
       'dynamodb.PutItem': 1,
       'sqs.SendMessage': 1,
       'dynamodb.GetItem': expect.any(Number),
-      // One looks for the preview of an earlier pull request from this branch.
-      'dynamodb.Query': 2,
+      // One looks for the preview of an earlier pull request from this branch, and one for merge previews in its comment.
+      'dynamodb.Query': 3,
       'dynamodb.UpdateItem': 2,
     });
   });

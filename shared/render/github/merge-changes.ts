@@ -24,10 +24,13 @@ export function unplannedLines(report: RunReport): LineReport[] {
   return report.lines.filter((line) => isUnplanned(line) && !failed.includes(line));
 }
 
+/** The view has its own section for the lines that were planned before their dependencies. */
 export function unplannedBlock(report: RunReport): Omit<Block, 'rank'> {
   return {
     head: '\n⚠️ **Not fully planned.** The merge may change more in these lines.\n\n',
-    items: unplannedLines(report).map((line) => `- ${code(line.id)}: ${whyUnplanned(line)}`),
+    items: unplannedLines(report)
+      .filter(({ upstream }) => !upstream)
+      .map((line) => `- ${code(line.id)}: ${whyUnplanned(line)}`),
     tail: '',
     left: (n) => count(n, 'unplanned line'),
   };

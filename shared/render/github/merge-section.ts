@@ -108,10 +108,12 @@ const places: { readonly [Name in SectionName]?: keyof typeof ranks | 'none' } =
   lines: 'none',
 };
 
-const placeOf = ({ name, importance }: Section, { ruling }: ReadReport): keyof typeof ranks | 'none' =>
-  name === 'rules' && ruling?.verdict === 'deny'
-    ? 'errors'
-    : (places[name] ?? (importance === 'important' ? 'notes' : 'none'));
+function placeOf({ name, importance }: Section, { ruling, status }: ReadReport): keyof typeof ranks | 'none' {
+  if (name === 'rules' && ruling?.verdict === 'deny') return 'errors';
+  // That a failed plan cannot be approved goes without saying.
+  if (name === 'review' && status === 'failed') return 'none';
+  return places[name] ?? (importance === 'important' ? 'notes' : 'none');
+}
 
 /** No list may take all the room from the lists that follow it. */
 function blocksOf(report: ReadReport): Block[] {

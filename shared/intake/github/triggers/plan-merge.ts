@@ -25,7 +25,7 @@ import { postMergeCheck, showPlannedLater } from './planned-later.ts';
 
 const howToAllow =
   'Planning before the merge is turned off. To see the plan here, set `plan_on_pull_request` or `read_credentials` for this environment in the default branch’s policy.';
-const howToRepeat = 'This commit’s plan is only on its check. To see it here, comment `/lockkeeper plan`.';
+const howToRepeat = 'This commit’s plan is only on its check. To see it here, re-run that check.';
 
 /**
  * Previews a merge in each environment that runs on push but not on pull requests. If the policy allows planning before the merge, starts a
