@@ -32,7 +32,7 @@ function withOverwriteWarning({ run, line: { spec } }: Job, result: LineResult):
   const overwritten = result.notes?.['reconciled'];
   if (overwritten === undefined || reconciles(run, spec.id) || isDashboardRun(run)) return result;
   const warning: Problem = {
-    code: 'CHANGED_OUTSIDE',
+    code: 'DRIFT_CHANGED',
     message: `Line ${spec.id} overwrote changes made outside Lockkeeper: ${overwritten}.`,
     ...advised('If a controller sets a field, list it in the line’s `controller_fields`.', {
       verb: 'accept',
