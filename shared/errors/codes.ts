@@ -536,7 +536,7 @@ export const codes = {
     'Turn on locking in the backend. Without it, simultaneous applies can overwrite each other’s state.',
   ),
   WORKSPACE_KEPT: note(
-    'an unused workspace could not be deleted',
+    'an unused workspace or Pulumi stack could not be deleted',
     'Delete it with the tool, and allow `stacks.apply_role` to delete state files.',
   ),
   TOOL_LOCKED: fenced(

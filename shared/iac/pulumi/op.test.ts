@@ -44,6 +44,9 @@ describe('a Pulumi line', () => {
     ['a path that has another name for the same folder', { path: 'infra//net' }, false],
     ['a name of the configuration that is an option', { config: { '--secret': 'x' } }, false],
     ['a name with a namespace', { config: { 'aws:region': 'eu-central-1' } }, true],
+    ['a stack to take the settings from', { create: true, config_from: 'dev.eu' }, true],
+    ['a file instead of that stack', { config_from: 'Pulumi.dev.yaml' }, false],
+    ['a path instead of that stack', { config_from: '../dev' }, false],
     ['a partial version', { version: '3.259' }, false],
     ['what is no parameter', { refresh: true }, false],
   ])('as written with %s', (_, more, is) => {

@@ -86,13 +86,13 @@ const cases: readonly { name: string; line: object; files: Files; read: string[]
   },
   {
     name: 'Pulumi',
-    line: { adapter: 'pulumi', op: 'stack', path: 'infra', stack: 'acme/live' },
+    line: { adapter: 'pulumi', op: 'stack', path: 'infra', stack: 'acme/live', config_from: 'base' },
     files: {
       'infra/Pulumi.yaml': 'name: shop\nruntime: nodejs',
       'infra/index.ts': 'import "../lib/keys"; readFileSync("./policy.json")',
       'infra/tsconfig.json': '{ "compilerOptions": { "outDir": "bin" } }',
     },
-    read: ['infra/Pulumi.live.yaml', 'infra/policy.json', 'lib/keys.ts'],
+    read: ['infra/Pulumi.base.yaml', 'infra/Pulumi.live.yaml', 'infra/policy.json', 'lib/keys.ts'],
     unread: [
       'infra/Pulumi.dev.yaml',
       'infra/bin//index.js',

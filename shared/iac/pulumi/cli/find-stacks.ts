@@ -48,7 +48,10 @@ function pulumiStacks(files: Repository): FoundStack[] {
       return [{ ...shared, name: `${path}/${stack.replaceAll('.', '/')}`, params: { path, stack }, dependencies }];
     });
     if (stacks.length > 0) return stacks;
-    const [params, notes] = [{ path, stack: 'fill-in-the-stack' }, ['Set `stack` to a name from `pulumi stack ls`.']];
+    const [params, notes] = [
+      { path, stack: 'fill-in-the-stack' },
+      ['Set `stack` to a name from `pulumi stack ls`, or to a new one with `create: true`.'],
+    ];
     return [{ ...shared, name: path, params, dependencies: references, notes }];
   });
 }

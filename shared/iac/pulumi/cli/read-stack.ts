@@ -9,7 +9,13 @@ import type { CommandOutcome } from '../../../ports/command-outcome.ts';
 import type { ToolRead, ToolReadResult } from '../../definition/drift-reader.ts';
 import { launchProblem, notObserved, versionProblem } from '../../definition/not-observed.ts';
 import { ReadRefused } from '../../definition/refused-read.ts';
-import { noSuchStackExitCode, refreshArgs, streamingEnvironment, versionArgs } from '../commands/arguments.ts';
+import {
+  noSuchStackExitCode,
+  pulumiEnvironment,
+  refreshArgs,
+  streamingEnvironment,
+  versionArgs,
+} from '../commands/arguments.ts';
 import { refreshFailedNote } from '../refresh/findings.ts';
 import { readPulumiStream } from '../refresh/stream.ts';
 import { readPlunge } from './plunge.ts';
@@ -62,11 +68,18 @@ const allObserved = (records: readonly DriftRecord[]): boolean =>
   records.every(({ status }) => status !== 'not-observed');
 
 async function refresh(
-  { call, line: { root }, context }: ToolRead,
+  { call, line: { root }, context, scratch }: ToolRead,
   target: string | undefined,
 ): Promise<DriftReading | { readonly failed: string }> {
   const stack = root.stack ?? '';
-  const ended = await call(refreshArgs(stack, target), streamingEnvironment);
+  const args = refreshArgs(stack, target);
+  // Such a stack may have no settings file, and Pulumi would write one with a new key into the working tree.
+  const ended = await (root.creates || root.configFrom
+    ? call([...args, '--config-file', join(scratch, 'settings.yaml')], {
+        ...pulumiEnvironment,
+        ...streamingEnvironment,
+      })
+    : call(args, streamingEnvironment));
   if (ended.end !== 'output' && ended.end !== 'failed')
     return {
       failed: `\`pulumi refresh\` ${ended.end === 'timed-out' ? 'timed out' : 'exceeded the output size limit'}.`,
