@@ -1,11 +1,12 @@
 /** The job's copy of `Pulumi.<stack>.yaml`: where it comes from, and the values that are set in it. */
-import { lstatSync, writeFileSync } from 'node:fs';
+import { copyFileSync, lstatSync, writeFileSync } from 'node:fs';
 import { extname, join, posix, resolve } from 'node:path';
 import { parse, parseDocument } from 'yaml';
 import { z } from 'zod';
 import { orUndefined } from '../../../shared/errors/error.ts';
 import { configGetArgs, configSetArgs } from '../../../shared/iac/pulumi/commands/arguments.ts';
-import { optionalText } from '../../../shared/iac/terraform/configuration/module-files.ts';
+import { decodeText } from '../../../shared/input/decode.ts';
+import { maxBytes, readFileUpTo } from '../../../shared/input/limits.ts';
 import { inputBytes } from '../../../shared/json/input-bytes.ts';
 import { childNode, rootNode, textIn } from '../../../shared/json/json-node.ts';
 import { isPlainMap } from '../../../shared/json/json-value.ts';
@@ -31,9 +32,11 @@ const settingsKeys = z.object({
 });
 type Settings = z.infer<typeof settingsKeys>;
 
+const textOf = (file: string): string => decodeText(readFileUpTo(file, maxBytes.stackFile)) ?? '';
+
 /** Pulumi reports a file that is invalid. */
 const readKeys = <Keys>(file: string, schema: z.ZodType<Keys>): Partial<Keys> =>
-  orUndefined(() => schema.parse(parse(optionalText(file), { logLevel: 'error', uniqueKeys: false }))) ?? {};
+  orUndefined(() => schema.parse(parse(textOf(file), { logLevel: 'error', uniqueKeys: false }))) ?? {};
 
 export const projectName = (job: StackContext): string => readKeys(projectFileOf(job), projectKeys).name ?? '';
 
@@ -69,8 +72,8 @@ export async function prepareSettings(job: StackContext): Promise<StackSettings>
   const secretsProvider = settings.secretsprovider || (settings.encryptionsalt ? 'passphrase' : 'default');
   if (template === undefined) return { secretsProvider, config: lineConfig(job) };
   const hasKey = Boolean(settings.encryptionsalt || settings.encryptedkey);
-  const text = optionalText(template);
-  writeFileSync(own, settings.secretsprovider && !hasKey ? withoutProvider(text) : text);
+  if (settings.secretsprovider && !hasKey) writeFileSync(own, withoutProvider(textOf(template)));
+  else copyFileSync(template, own);
   return { secretsProvider, config: [...(hasKey ? [] : await templateSecrets(job, settings)), ...lineConfig(job)] };
 }
 
