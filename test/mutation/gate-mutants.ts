@@ -379,6 +379,12 @@ export const gateMutants: readonly GateMutant[] = [
     test: 'MUT-270',
   },
   {
+    name: 'a destroy deletes a Pulumi stack that somebody else created',
+    edits: [replace('stack.created-by-hand', '!$isByHand', 'true')],
+    breaks: 'P4',
+    test: 'MUT-7180',
+  },
+  {
     name: 'a tool job starts before it is recorded',
     edits: [replace('tool-job.record-before-start', 'await $store.$_()', '$store')],
     breaks: 'P9',

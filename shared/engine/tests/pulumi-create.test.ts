@@ -145,7 +145,7 @@ describe('in a protected environment', () => {
     expect(exists('prdo')).toBe(false);
   });
 
-  test('a stack that somebody creates before the approval is not deleted later', async () => {
+  test('a stack that somebody creates before the approval is not deleted later [MUT-7180]', async () => {
     const { harness, backend, production } = open();
     const run = await production('one');
     backend().write('prod', emptyStack);

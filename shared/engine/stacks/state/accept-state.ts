@@ -79,6 +79,7 @@ function isCreated({ run }: StackApplyContext, entry: StackEntry, found: StateFa
   const { created, observed } = entry.record;
   // No job has tried yet, so somebody made the stack since the plan.
   const isByHand = entry.run === run.id && observed?.absent && !observed.unsure;
+  // mutation-point: stack.created-by-hand
   return origin.is === 'own' && created === true && !isByHand;
 }
 
