@@ -32,7 +32,9 @@ const settingsKeys = z.object({
 });
 type Settings = z.infer<typeof settingsKeys>;
 
-const textOf = (file: string): string => decodeText(readFileUpTo(file, maxBytes.stackFile)) ?? '';
+/** Pulumi's parser also ends a line at a lone carriage return. */
+const textOf = (file: string): string =>
+  decodeText(readFileUpTo(file, maxBytes.stackFile))?.replace(/\r\n?/g, '\n') ?? '';
 
 /** Pulumi reports a file that is invalid. */
 const readKeys = <Keys>(file: string, schema: z.ZodType<Keys>): Partial<Keys> =>
