@@ -71,8 +71,7 @@ async function start(files: Files): Promise<Review> {
   runners.push('main', { 'lockkeeper.yaml': policy, ...files(terraformRoot) });
   const roles = rolesOf(runners);
   await roles.init('', { LOCKKEEPER_STATE_KEY: undefined });
-  const secret = (): string =>
-    readFileSync(join(roles.folder, '.lockkeeper/state-secrets/review.secret'), 'utf8').trim();
+  const secret = (): string => String(roles.reviewVariables()['LOCKKEEPER_STATE']);
   async function release(): Promise<void> {
     const options = { folder: runners.clone(), variables: { ...roles.secretsOf('production'), ...secrets } };
     let result = await runners.run(production, options);
@@ -82,7 +81,6 @@ async function start(files: Files): Promise<Review> {
   }
   await release();
   expect((await roles.init('--review-role')).document).toMatchObject({ review: { password: 'first' }, warnings: [] });
-  const only = { LOCKKEEPER_STATE_URL: undefined, LOCKKEEPER_STATE_KEY: undefined };
   return {
     ...runners,
     ...roles,
@@ -94,9 +92,8 @@ async function start(files: Files): Promise<Review> {
         on: 'pr-1',
         ...options,
         variables: {
-          ...only,
+          ...roles.reviewVariables(),
           CLERK_READ_KEY: fakeVariables(runners.sim)['CLERK_SECRET_KEY'],
-          LOCKKEEPER_STATE: secret(),
           ...options?.variables,
         },
       }),

@@ -19,6 +19,8 @@ export interface Roles {
   init(flags?: string, variables?: JobOptions['variables']): Promise<CommandResult>;
   fileOf(side: RoleSide): string;
   secretsOf(side: RoleSide): Secrets;
+  /** What a job has instead, if it has only the review role. */
+  reviewVariables(): NonNullable<JobOptions['variables']>;
   /** Runs a command with a role's secrets, and approves its plan if it asks. */
   as(side: RoleSide, line: string, options?: JobOptions): Promise<CommandResult>;
 }
@@ -31,6 +33,11 @@ export function rolesOf({ clone, run }: Runners): Roles {
     folder,
     fileOf,
     secretsOf,
+    reviewVariables: () => ({
+      LOCKKEEPER_STATE: readFileSync(join(folder, '.lockkeeper/state-secrets/review.secret'), 'utf8').trim(),
+      LOCKKEEPER_STATE_URL: undefined,
+      LOCKKEEPER_STATE_KEY: undefined,
+    }),
     init: (flags = '', variables = {}) => run(`state init ${flags}`.trim(), { folder, variables }),
     as: (side, line, options) => runApproved(run, line, { ...options, variables: secretsOf(side) }),
   };
