@@ -31,13 +31,14 @@ export interface HintFlags {
   readonly sharing?: 'job' | 'terminal' | undefined;
   /** Set in such a job, if the workflow has a form for commands. */
   readonly form?: CiForm | undefined;
+  readonly hasReviewRole?: boolean | undefined;
   /** Set by a front end that is not the command line. */
   readonly reader?: Pick<Reader, 'channel' | 'hasConsole' | 'buttonFor'> | undefined;
 }
 
 /** The report's scope wins over the flags, because the user may be on another branch. A typed `--plan` wins, because it may name a plan that left the policy. */
 export function readerOf(given: HintFlags, report?: RunReport): Reader {
-  const { sim, local, stateDir, installation, sharing, form, command } = given;
+  const { sim, local, stateDir, installation, sharing, form, command, hasReviewRole } = given;
   const { env, pr, branch, plan, run, line, digest } = given;
   const typedPlan = { plan: plan && (given.planWords?.get(posix.normalize(plan)) ?? plan) };
   const typed: Reader = {
@@ -45,6 +46,7 @@ export function readerOf(given: HintFlags, report?: RunReport): Reader {
     mode: installation === undefined ? (sharing ? 'postgres' : 'folder') : 'installation',
     ...given.reader,
     ...{ sim, local, stateDir, installation, form, command },
+    ...(hasReviewRole && { hasReviewRole }),
     ...{ environment: env, pullRequest: pr, branch, ...typedPlan, run, line, digest },
   };
   if (!report) return typed;

@@ -111,6 +111,16 @@ const spellers: Readonly<Record<Channel, readonly Speller[]>> = {
   notification: [fromCiHost, inConsole, asCommand, asComment, inSlack, onCheck, asCheckbox],
 };
 
+const readsRun: ReadonlySet<Step['verb']> = new Set(['output', 'log', 'receipt']);
+
+/** A plan with the review role cannot be resumed, and only a user's machine keeps it. */
+function withoutStoredRun({ verb }: Step, reader: Reader): Offer | undefined {
+  if (verb === 'retry') return { as: 'repeat' };
+  if (reader.channel === 'terminal' || !readsRun.has(verb)) return undefined;
+  const command = commandOf({ verb: 'plan' }, { ...reader, branch: undefined, pullRequest: undefined });
+  return { as: 'command', command, where: 'on this branch, in a clone that has the review role’s secret' };
+}
+
 /** The best way to take a step from the reader's channel, and then any other that they may need. Empty for a verb of a newer version. */
 export function offersFor(step: Step, reader: Reader): readonly Offer[] {
   if (!Object.hasOwn(verbs, step.verb)) return [];
@@ -119,6 +129,8 @@ export function offersFor(step: Step, reader: Reader): readonly Offer[] {
   const { notOnStacks }: VerbRow = verbs[step.verb];
   if (notOnStacks && reader.stacks?.includes(step.line ?? reader.line ?? ''))
     return [{ as: 'unavailable', why: notOnStacks }];
+  const withoutRun = reader.hasReviewRole && withoutStoredRun(step, reader);
+  if (withoutRun) return [withoutRun];
   if (step.verb === 'retry' && (step.run ?? reader.run) === reader.run) {
     if (reader.isDashboardRun) return [{ as: 'checkbox', again: true }];
     if (reader.run === undefined) return [{ as: 'repeat' }];

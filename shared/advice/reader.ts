@@ -50,6 +50,8 @@ export interface Reader extends Topic, StateOptions {
   readonly channel: Channel;
   readonly mode: Mode;
   readonly form?: CiForm | undefined;
+  /** The command has PostgreSQL's review role, so its run is in no shared state. A job keeps nothing of it. */
+  readonly hasReviewRole?: boolean | undefined;
   /** The installation hosts a console. */
   readonly hasConsole?: boolean | undefined;
   /** The label of the button that takes the step, if the page shows this reader one. */

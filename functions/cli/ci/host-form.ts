@@ -4,6 +4,7 @@ import type { CiForm } from '../../../shared/advice/reader.ts';
 import type { HintFlags } from '../../queries/reader.ts';
 import { ciFacts } from '../checkout/git/ci-variables.ts';
 import { fileAt } from '../checkout/git/git.ts';
+import { isReviewSecret } from '../checkout/state-variables.ts';
 import type { Context } from '../model/context.ts';
 import type { Target } from '../model/input.ts';
 import { sharingOf } from './shared-job.ts';
@@ -15,10 +16,11 @@ type JobContext = Pick<Context, 'cwd' | 'environment'>;
 export async function withSharing<Input extends Target>(
   input: Input,
   context: JobContext,
-): Promise<Input & Pick<HintFlags, 'sharing' | 'form'>> {
+): Promise<Input & Pick<HintFlags, 'sharing' | 'form' | 'hasReviewRole'>> {
   const sharing = sharingOf(input, context.environment);
   if (sharing === undefined) return input;
-  return { ...input, sharing, ...(sharing === 'job' && { form: await readForm(context) }) };
+  const role = isReviewSecret(context.environment) && { hasReviewRole: true };
+  return { ...input, sharing, ...role, ...(sharing === 'job' && { form: await readForm(context) }) };
 }
 
 async function readForm({ cwd, environment: variables }: JobContext): Promise<CiForm | undefined> {

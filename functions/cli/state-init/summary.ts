@@ -127,7 +127,7 @@ function reviewRows({ review }: InitSummary, isAtGithub: boolean): string[] {
     `  gh secret set --env lockkeeper-production-review ${stateVariable} < ${shellQuote(file)}`,
     'On GitLab, add a masked variable with the environment scope lockkeeper-production-review/*.',
   ];
-  return [`${change} ${use} Its LOCKKEEPER_STATE is in:`, `  ${file}`, ...(isAtGithub ? [] : upload)];
+  return [`${change} ${use}`, 'Its LOCKKEEPER_STATE:', `  ${file}`, ...(isAtGithub ? [] : upload)];
 }
 
 const githubRows = (repository: string, checks: readonly SpelledFinding[], screen: Screen): string[] =>

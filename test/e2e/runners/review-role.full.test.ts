@@ -250,9 +250,16 @@ describe('in PostgreSQL', () => {
     const before = await self.dump();
     const folder = self.clone();
     const lines = [
-      ...['apply', 'destroy', 'drift', 'status', 'rollback', 'resource forget --all', 'state recover --yes'].map(
-        (line) => `${line} --env production`,
-      ),
+      ...[
+        'apply',
+        'destroy',
+        'drift',
+        'status',
+        'run receipt',
+        'rollback',
+        'resource forget --all',
+        'state recover --yes',
+      ].map((line) => `${line} --env production`),
       'env freeze production --reason why --until 1h',
       'env clean-up',
       'approve 0123456789abcdef',
@@ -299,7 +306,9 @@ describe('a plan with the review role', () => {
     );
     const failed = await self.review(planProduction, { notes });
     expect([failed.exit, failed.text(screen)]).toEqual([1, expect.stringMatching(/app\/main\.tf:\d+/)]);
-    expect(failed.text(screen)).toContain('plan this branch on your own machine');
+    expect(failed.text(screen)).toMatch(
+      /`lockkeeper plan --env production` on this\s+branch, in a clone that has the review role/,
+    );
     expect(printed(failed, notes)).not.toContain('UNLISTED');
   });
 
@@ -323,6 +332,8 @@ describe('a plan with the review role', () => {
       old: 'skipped by when_changed',
     });
     expect((await laptop(`run output ${planned.report?.run} app`)).text(screen)).toContain('"one" -> "UNLISTED"');
+
+    expect((await laptop(`run receipt ${planned.report?.run}`)).text(screen)).toContain('terraform_data.app');
 
     edit(`${app('small')}\nresource "terraform_data" "bad" { input = tonumber("UNLISTED") }`);
     const [, advised = ''] = /`lockkeeper (run output [^`]+)`/.exec((await laptop(planProduction)).text(screen)) ?? [];

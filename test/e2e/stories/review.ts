@@ -24,17 +24,24 @@ export function playReviews(needs: Row['needs']): void {
         const changes = [{ id: 'app', ...line, when_changed: true }];
         return { ...(files as Record<string, string>), 'release.plan.yaml': JSON.stringify({ version: 1, changes }) };
       }
-      runners.push('main', { ...filesOf('1'), 'lockkeeper.yaml': JSON.stringify({ version: 1, environments: { production } }) });
+      runners.push('main', {
+        ...filesOf('1'),
+        'lockkeeper.yaml': JSON.stringify({ version: 1, environments: { production } }),
+      });
       const roles = rolesOf(runners);
       await roles.init('--review-role', { LOCKKEEPER_STATE_KEY: undefined });
       const given = { HOME: outside, ...target.variables };
-      const released = await runApproved(runners.run, 'apply --env production', { variables: { ...given, ...roles.secretsOf('production') } });
+      const released = await runApproved(runners.run, 'apply --env production', {
+        variables: { ...given, ...roles.secretsOf('production') },
+      });
       expect(released.report?.status).toBe('complete');
       const variables = { ...given, ...roles.reviewVariables() };
       const review = async () => (await runners.run('plan --env production', { on: 'pr-1', variables })).report;
 
       runners.push('pr-1', {});
-      expect(await review()).toMatchObject({ lines: [{ status: 'unchanged', notes: { 'not planned': expect.any(String) } }] });
+      expect(await review()).toMatchObject({
+        lines: [{ status: 'unchanged', notes: { 'not planned': expect.any(String) } }],
+      });
       runners.push('pr-1', filesOf('2'));
       expect(await review()).toMatchObject({ status: 'complete', lines: [{ status: 'update' }], drift: [] });
       expect(await target.read()).toMatchObject([{ version: '1' }]);

@@ -13,7 +13,10 @@ test.for(releases)('$version goes on with a database that has the review role', 
   const [runners, { program }] = [await startRunners(server()), await releasedProduct(release)];
   const line = { id: 'net', adapter: 'terraform', op: 'root', path: 'net', when_changed: true };
   runners.push('main', {
-    'lockkeeper.yaml': JSON.stringify({ version: 1, environments: { production: { stacks: {}, plan_on_pull_request: true } } }),
+    'lockkeeper.yaml': JSON.stringify({
+      version: 1,
+      environments: { production: { stacks: {}, plan_on_pull_request: true } },
+    }),
     'release.plan.yaml': JSON.stringify({ version: 1, changes: [line] }),
     'net/main.tf': `terraform {\n  backend "local" { path = "${join(runners.root, 'net.tfstate')}" }\n}\nresource "terraform_data" "net" {}\n`,
   });
@@ -23,7 +26,9 @@ test.for(releases)('$version goes on with a database that has the review role', 
 
   async function released(command: string, variables: object): Promise<string> {
     const env = { PATH: process.env['PATH'], CI: 'true', LOCKKEEPER_CTX_BRANCH: 'main', ...variables };
-    return (await promisify(execFile)(process.execPath, [program, ...command.split(' ')], { cwd: runners.clone(), env })).stdout;
+    return (
+      await promisify(execFile)(process.execPath, [program, ...command.split(' ')], { cwd: runners.clone(), env })
+    ).stdout;
   }
   runners.push('main', {});
   expect(await released('state init', { LOCKKEEPER_STATE_URL: runners.url })).toContain('grants are up to date');

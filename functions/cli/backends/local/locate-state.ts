@@ -23,8 +23,11 @@ const reportWarnings: ReadonlySet<string> = new Set([
   'clean-up',
 ]);
 
+const readsRun: ReadonlySet<string> = new Set(['tool-output', 'words', 'log', 'receipt']);
+
 /** A plan, and the commands that read its run. Opening the database refuses the review role for any other. */
-const reviewCommands: ReadonlySet<string> = new Set(['plan', 'tool-output', 'words', 'log']);
+const servesReviewRole = ({ command, run }: StorageOptions): boolean =>
+  command === 'plan' || (readsRun.has(command) && run !== undefined);
 
 /**
  * Checks that a command on this machine uses the state that lockkeeper.yaml names, and finds the repository in it.
@@ -36,7 +39,7 @@ export async function locateState(options: StorageOptions, context: Context): Pr
     if (!options.sim && !options.local) await checkFolderUse(options, context);
     return { ...options, identity: await identityVariables(context.cwd, options.stateDir, options.sim) };
   }
-  const isReview = isReviewSecret(context.environment) && reviewCommands.has(options.command);
+  const isReview = isReviewSecret(context.environment) && servesReviewRole(options);
   const stored = isReview
     ? await (await import('./review/copy.ts')).readCopy(url, context)
     : await (await import('./postgres/find-repository.ts')).findInDatabase(url, options.command, context);

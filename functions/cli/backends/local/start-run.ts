@@ -12,6 +12,7 @@ import type { Run } from '../../../../shared/model/run/run.ts';
 import { assertEnvironmentDeclared } from '../../../../shared/plan/activate.ts';
 import { systemClock } from '../../../../shared/platform/clock.ts';
 import { formatUtc } from '../../../../shared/render/text/labels.ts';
+import { publicReport } from '../../../../shared/render/text/public-report.ts';
 import { parseReference } from '../../../../shared/secrets/reference.ts';
 import { listPendingApprovals } from '../../../../shared/store/approvals/find-request.ts';
 import { hasHead } from '../../../../shared/store/ledger/head.ts';
@@ -47,7 +48,6 @@ import { chooseBusyPolicy, resumeInterruptedRuns } from './interrupted-runs.ts';
 import { applyMakingWay, type OtherRuns, watchOtherRuns } from './make-way.ts';
 import { accessOf, checkRole, sharedRoleWarnings } from './postgres/role.ts';
 import type { Takeover } from './postgres/take-over.ts';
-import { reviewReport } from './review/report.ts';
 import {
   findKnownPlans,
   holderOf,
@@ -185,7 +185,7 @@ export async function startLocalRun(request: StartRequest, context: LocalContext
         notes.push(...otherPlanNotes(known, plan, release, context.reader));
       for (const text of notes) reporter.note(text);
       const report = withWarnings(outcome.report, [...warnings, ...(await otherRuns(id))]);
-      return { ...outcome, removals, report: isReview ? reviewReport(report, isPublic) : report };
+      return { ...outcome, removals, report: isPublic ? publicReport(report) : report };
     },
   ).finally(endSpare);
 }
