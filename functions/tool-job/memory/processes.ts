@@ -1,16 +1,13 @@
 /** Measures a process and its descendants: from /proc on Linux, and with `ps` elsewhere. */
 import { execFile } from 'node:child_process';
-import { existsSync, readdirSync, statSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { promisify } from 'node:util';
 import { orUndefined } from '../../../shared/errors/error.ts';
+import { listPids, type ProcessStat, readStats } from '../process/process-table.ts';
 import { figureIn, readSystemFile } from './free-memory.ts';
 
-export interface ProcessUse {
-  readonly pid: number;
-  readonly parent: number;
+export interface ProcessUse extends Pick<ProcessStat, 'pid' | 'parent' | 'cpuMs'> {
   readonly bytes: number;
-  /** Processor time since it started. */
-  readonly cpuMs: number;
 }
 
 /** Never throws. The list is empty if nothing can be measured. */
@@ -30,37 +27,23 @@ export function treeOf<T extends Pick<ProcessUse, 'pid' | 'parent'>>(
   return [...tree];
 }
 
-/** Linux counts processor time in hundredths of a second. */
-const tickMs = 10;
-
 function procLister(root: number): ListProcesses {
   // A process cannot move into the tree, so the machine's others are read only once.
   let foreign = new Set<number>();
   return async () => {
-    const pids = (orUndefined(() => readdirSync('/proc')) ?? []).map(Number).filter(Number.isInteger);
-    const tree = treeOf(pids.filter((pid) => !foreign.has(pid)).flatMap(readStat), new Set([root]));
+    const pids = listPids();
+    const tree = treeOf(readStats(pids.filter((pid) => !foreign.has(pid))), new Set([root]));
     foreign = new Set(pids);
     for (const { pid } of tree) foreign.delete(pid);
     return withBytes(tree);
   };
 }
 
-function readStat(pid: number): Omit<ProcessUse, 'bytes'>[] {
-  const stat = readSystemFile(`/proc/${pid}/stat`);
-  if (!stat) return [];
-  // The fields after the program's name, which can contain anything.
-  const [, parent = 0, , , , , , , , , , user = 0, system = 0] = stat
-    .slice(stat.lastIndexOf(')') + 2)
-    .split(' ')
-    .map(Number);
-  return [{ pid, parent, cpuMs: (user + system) * tickMs }];
-}
-
 /**
  * Processes that run the same file share its mapped pages, a third of a gigabyte for the AWS provider. The kernel's own
  * figure for that, in `smaps_rollup`, costs a walk through every page.
  */
-function withBytes(tree: readonly Omit<ProcessUse, 'bytes'>[]): ProcessUse[] {
+function withBytes(tree: readonly ProcessStat[]): ProcessUse[] {
   const measured = tree.map((use) => {
     const status = readSystemFile(`/proc/${use.pid}/status`);
     const [resident = 0, mapped = 0, swapped = 0] = ['VmRSS', 'RssFile', 'VmSwap'].map((name) =>

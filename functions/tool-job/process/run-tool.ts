@@ -1,8 +1,8 @@
 import { type ChildProcess, spawn } from 'node:child_process';
-import { readdirSync, readFileSync } from 'node:fs';
 import { orUndefined } from '../../../shared/errors/error.ts';
 import { maxInputBytes } from '../../../shared/json/input-bytes.ts';
 import { createLineSplitter } from './line-splitter.ts';
+import { listPids, readStats } from './process-table.ts';
 import { holdOutput, type Watchdog } from './watchdog.ts';
 
 /** One command to run in the job's folder, without a shell. */
@@ -183,12 +183,6 @@ function killGroup(child: ChildProcess): void {
 /** Signals each process group in the session of `leader`, because `timeout` starts its own. Without /proc, only the leader's. */
 function signalSession(leader: number | undefined, signal: NodeJS.Signals): void {
   if (leader === undefined) return;
-  const ids = (orUndefined(() => readdirSync('/proc')) ?? []).filter((name) => /^\d+$/.test(name));
-  const groups = ids.flatMap((id) => {
-    const stat = orUndefined(() => readFileSync(`/proc/${id}/stat`, 'latin1')) ?? '';
-    // The fields after the program's name, which can contain anything.
-    const [_state, _parent, group, session] = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
-    return Number(session) === leader ? Number(group) : [];
-  });
+  const groups = readStats(listPids()).flatMap(({ group, session }) => (session === leader ? group : []));
   for (const group of new Set([leader, ...groups])) orUndefined(() => process.kill(-group, signal));
 }
