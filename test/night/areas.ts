@@ -37,7 +37,7 @@ export const areas = {
     tests: [
       'functions/tool-job/**',
       'test/e2e/{aws-drift,differential,long-apply,outside-apply,stories}/**',
-      'test/e2e/{conftest,merge-comment,plan-access,progress,shared-builds,teardown,wide-stack}.full.test.ts',
+      'test/e2e/{conftest,merge-comment,memory,plan-access,progress,shared-builds,teardown,wide-stack}.full.test.ts',
       'test/e2e/stacks.test.ts',
       'test/simulation/history/tofu.full.test.ts',
     ],
