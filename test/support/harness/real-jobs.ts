@@ -13,7 +13,7 @@ export function runRealJobs(
   programs = '/usr/bin:/bin',
 ): void {
   harness.runner.tool = (work) => {
-    const path = mkdtempSync(join(folder, 'lockkeeper-tool-'));
+    const path = mkdtempSync(join(folder, 'lockkeeper-tool_'));
     return executeWork(work, {
       folder: {
         path,

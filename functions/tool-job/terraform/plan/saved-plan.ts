@@ -35,12 +35,17 @@ export function watchPlan(job: StackContext, { data }: Calls): SavePlan {
   };
 }
 
+/** In a preview, points a module at the job's assumed states. */
+export const upstreamFile = 'lockkeeper_upstream.tf';
+
+const ownFiles: ReadonlySet<string> = new Set([overrideFile, upstreamFile]);
+
 /** Whether the plan holds the job's absolute path. Variables and generated code count too, because provisioners read them. */
 function namesJobFolder(job: StackContext, json: Json): boolean {
   const plan = document.safeParse(json).data ?? {};
   const values = JSON.stringify([archivesOf(plan), plan.variables, plan.resource_changes, plan.output_changes]);
   const configuration = readdirSync(job.root, { withFileTypes: true })
-    .filter((entry) => entry.isFile() && isConfigurationFile(entry.name) && entry.name !== overrideFile)
+    .filter((entry) => entry.isFile() && isConfigurationFile(entry.name) && !ownFiles.has(entry.name))
     .map(({ name }) => readFileSync(join(job.root, name), 'utf8'));
   return [values, ...configuration].some((text) => text.includes(`${jobFolder(job)}/`));
 }

@@ -11,6 +11,7 @@ import { filledOutput } from '../../../../shared/iac/terraform/state/assumed-sta
 import { exactJson } from '../../../../shared/iac/values/output-value.ts';
 import { isList, isMap, type Json } from '../../../../shared/json/json-value.ts';
 import type { NextState } from '../../../../shared/model/iac/upstream.ts';
+import { upstreamFile } from '../plan/saved-plan.ts';
 import {
   applyEdits,
   hclString,
@@ -58,7 +59,7 @@ export function redirectRemoteStates(
     );
   const edited = wrapped.length > 0 ? parseModule(folder, tool) : files;
   const writeLocals = (withUnknowns: readonly AssumedState[]): void =>
-    writeBlocks(folder, 'lockkeeper_upstream.tf', [
+    writeBlocks(folder, upstreamFile, [
       `locals { lockkeeper_addresses = jsondecode(file(${hclString(addressFile)})) }`,
       ...wrapped.map((name) => wrapperOf(name, argumentsOf(edited, name), withUnknowns)),
     ]);
