@@ -25,7 +25,7 @@ export const reviewOnceMutants: readonly GateMutant[] = [
     name: 'a preview’s approval covers any later stage',
     edits: [setValue('stage.same-effects', '() => true')],
     breaks: 'I7',
-    test: 'MUT-7171',
+    test: 'SEC-7171',
   },
   {
     name: 'a preview’s approval outlives a stale plan',
@@ -35,7 +35,7 @@ export const reviewOnceMutants: readonly GateMutant[] = [
   },
   { name: 'a later stage repeats a change', edits: [setValue('stage.used-once', 'false')], test: 'MUT-7173' },
   { name: 'a release plans with assumed outputs', edits: [skip('upstream.release-waits')], test: 'MUT-7174' },
-  { name: 'a job saves a plan with assumed outputs', edits: [skip('upstream.never-saved')], test: 'MUT-7175' },
+  { name: 'a job saves a plan with assumed outputs', edits: [skip('upstream.never-saved')], test: 'SEC-7175' },
   { name: 'a force push keeps the approval', edits: [anyRevision], test: 'SEC-363' },
   { name: 'model: a force push keeps the approval', edits: [anyRevision], test: 'MUT-367' },
   {

@@ -122,7 +122,7 @@ test('one approval is enough if a dependant turns out unchanged', async () => {
   expect([(await merge()).outcome, live()]).toEqual(['complete', ['2', '1', '3']]);
 });
 
-test('a stage with other changes than the preview showed asks again, and so does the next [MUT-7171]', async () => {
+test('a stage with other changes than the preview showed asks again, and so does the next [SEC-7171]', async () => {
   const { self, harness, approved, merge, live } = open();
   await approved(chain('1', '2', '3'));
   self.state('infra/db').live.set('thing.b', 'edited');

@@ -21,7 +21,7 @@ function accept(more: Partial<ToolWork>): string {
   return log.mask('c4nary-before c4nary-after');
 }
 
-test('a job takes assumed outputs only for a plan that it discards, and masks the sensitive ones [MUT-7175]', () => {
+test('a job takes assumed outputs only for a plan that it discards, and masks the sensitive ones [SEC-7175]', () => {
   expect(accept({ do: 'plan', discardsPlan: true })).not.toContain('c4nary');
   for (const command of ['plan', 'apply', 'plan-and-apply'] as const)
     expect(() => accept({ do: command })).toThrow('cannot be saved or applied');
