@@ -297,7 +297,7 @@ export const codes = {
     'Check LOCKKEEPER_STATE or LOCKKEEPER_STATE_URL. It must name the primary server, and a role that may use the schema `lockkeeper`.',
   ),
   STATE_ROLE: refused(
-    'the database role in the state’s secret is not the one for this environment',
+    'the database role in the state’s secret is not the one for this environment or command',
     'Use the production role’s URL and key for a protected environment, and the preview role’s for any other.',
   ),
   WRITE_FAILED: refused(

@@ -17,6 +17,7 @@ const formats = [
   'shared/model/approval/decision.ts',
   'shared/model/ledger/stored-shape.ts',
   'shared/model/run/lines/run-line-shape.ts',
+  'shared/platform/postgres/roles/review-fields.ts',
   'shared/render/text/validate-report.ts',
   'shared/store/overrides/override.ts',
 ];
