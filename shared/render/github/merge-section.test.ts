@@ -67,6 +67,20 @@ it('names every changed attribute, with deletions first, then the way to approve
   expect(places).toEqual(places.toSorted((one, other) => one - other));
 });
 
+it('says once which outputs a dependant assumed or does not know', () => {
+  const upstream = { changed: ['network'] };
+  const lines = [
+    changed,
+    root('dns', [update('aws_route53_zone.main', 'comment')], { upstream }),
+    root('app', [], { status: 'pending', waitingOn: 'network', upstream: { ...upstream, unknown: ['network.id'] } }),
+  ];
+  const text = textOf(previewOf(lines, { incomplete: ['app'] }));
+  expect(text).toContain('⚠️ Lockkeeper, `production` after merge: Partly planned');
+  expect(text).toContain('Line dns is planned with the outputs that `network` will have.');
+  expect(text).toContain('It uses `network.id`, which is not known until then.');
+  expect(text).not.toContain('waits for line');
+});
+
 describe('60 roots with thousands of changes', () => {
   const roots = Array.from({ length: 60 }, (_, n) =>
     root(`root-${n}`, [
