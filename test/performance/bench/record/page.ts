@@ -128,8 +128,9 @@ Lockkeeper creates \`neon.branch\` lines on a loopback server that takes 100 ms 
 Terraform creates \`terraform_data\` resources that each run \`sleep 0.2\`. Both run 50 at a time, and memory is the main process's. This compares overhead; a real provider's rate limits dominate large plans.
 ${measured(record, 'five-lines', 'terraform')}
 
-At five lines, loading modules and building schemas take almost half of the processor time. Two prototypes were compared with the bundle by that time, in 15 alternating runs on a busy machine (Intel Xeon at 2 GHz, Node.js 26).
-Building each schema on first use saved 5 %. A V8 start-up snapshot saved 24 %, or about a fifth of the wall time with the API's 0.2 s, but is not used: it fits only the Node.js binary that made it, so a fresh CI runner would first spend longer making it than the whole apply takes, and it cannot import plugins.
+At five lines, almost half of the processor time goes to loading modules and building schemas, so two prototypes were compared with the bundle by that time (two series of 15 and 20 alternating runs, on a busy Intel Xeon at 2 GHz with Node.js 26).
+Building each schema on first use saved 5 to 8 % and a V8 start-up snapshot 18 to 24 %, and each saves less of the wall time, which includes 0.2 s of waiting for the API.
+Neither is used: a snapshot cannot import plugins and fits only the Node.js binary that made it, so a fresh CI runner would spend longer making it than it saves.
 
 ${ifRecorded(record, 'memory', memoryBudget(record))}## Large plans
 
