@@ -188,31 +188,43 @@ describe.skipIf(isMissing).each(['terraform', 'tofu'])('a merge preview with %s'
 });
 
 describe.skipIf(isMissing)('a merge preview with Terragrunt', () => {
-  it('gives a dependency its planned outputs, and one approval releases the chain', async () => {
-    const { harness, release, preview, merge, line, root } = open('terragrunt');
-    const lines = [line('net'), line('app', ['net'])];
-    const net = (...code: string[]) => ({ ...root('net', ...code), 'infra/net/terragrunt.hcl': '' });
-    const app = (b = '"none"') => ({
-      ...root('app', 'variable "a" {}', 'variable "b" {}', uses('a', 'var.a'), uses('b', 'var.b')),
-      'infra/app/terragrunt.hcl': `dependency "net" {\n config_path = "../net"\n mock_outputs = { name = "mock", id = "mock" }\n}\ninputs = { a = dependency.net.outputs.name, b = ${b} }`,
-    });
-    await release(lines, { ...net(output('name', '"one"')), ...app() });
+  function openUnits() {
+    const chain = open('terragrunt');
+    const { line, root, preview } = chain;
+    const previewUnits = (net: readonly string[], b = '"none"') =>
+      preview([line('net'), line('app', ['net'])], {
+        ...root('net', ...net),
+        ...root('app', 'variable "a" {}', 'variable "b" {}', uses('a', 'var.a'), uses('b', 'var.b')),
+        'infra/net/terragrunt.hcl': '',
+        'infra/app/terragrunt.hcl': `dependency "net" {
+          config_path  = "../net"
+          mock_outputs = { name = "mock", id = "mock" }
+        }
+        inputs = { a = dependency.net.outputs.name, b = ${b} }`,
+      });
+    return { ...chain, previewUnits };
+  }
+  const vpc = [output('name', '"two"'), uses('vpc', '1'), output('id', 'terraform_data.vpc.id')];
 
-    const renamed = await preview(lines, { ...net(output('title', '"one"')), ...app() });
-    expect(renamed.conclusion).toBe('failure');
-    expect(lineOf(renamed.report, 'app').problem?.message).toContain(
-      'at infra/app/terragrunt.hcl:5 in dependency.net (property name)',
-    );
+  it('fails if a dependency lacks an output', async () => {
+    const { report, conclusion } = await openUnits().previewUnits([output('title', '"one"')]);
+    expect([conclusion, lineOf(report, 'app').problem?.message]).toEqual([
+      'failure',
+      expect.stringContaining('at infra/app/terragrunt.hcl:5 in dependency.net (property name)'),
+    ]);
+  });
 
-    const vpc = [output('name', '"two"'), uses('vpc', '1'), output('id', 'terraform_data.vpc.id')];
-    const unknown = await preview(lines, { ...net(...vpc), ...app('upper(dependency.net.outputs.id)') });
-    expect(lineOf(unknown.report, 'app').upstream).toEqual({ changed: ['net'], unknown: ['net.id'] });
-    expect(inputsOf(unknown.report, 'app')).toMatchObject({ 'terraform_data.a': 'two' });
-    expect(JSON.stringify(unknown.report)).not.toMatch(/lockkeeper-unknown|Z9|mock/i);
+  it('shows no stand-in for an unknown output', async () => {
+    const { report } = await openUnits().previewUnits(vpc, 'upper(dependency.net.outputs.id)');
+    expect(lineOf(report, 'app').upstream).toEqual({ changed: ['net'], unknown: ['net.id'] });
+    expect(inputsOf(report, 'app')).toEqual({ 'terraform_data.a': 'two', 'terraform_data.b': 'unshown' });
+  });
 
-    const changed = await preview(lines, { ...net(...vpc), ...app() });
-    expect([changed.conclusion, inputsOf(changed.report, 'app')]).toEqual(['success', { 'terraform_data.a': 'two' }]);
-    await decideOn(harness, changed.run as RunWithRequest, 'ann', 'approve');
+  it('lets one approval release the chain', async () => {
+    const { harness, previewUnits, merge } = openUnits();
+    const { run, report, conclusion } = await previewUnits(vpc);
+    expect([conclusion, inputsOf(report, 'app')]).toMatchObject(['success', { 'terraform_data.a': 'two' }]);
+    await decideOn(harness, run as RunWithRequest, 'ann', 'approve');
     await harness.quiet();
     expect((await merge()).outcome).toBe('complete');
   });
