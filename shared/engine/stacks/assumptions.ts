@@ -78,7 +78,8 @@ export async function readAssumptions(
 
 async function changedStack({ ports, secrets }: Context, { spec, result }: RunLine): Promise<ChangedStack> {
   const { next: stored, key = '' } = stackJobOf(result) ?? {};
-  const stack = { line: spec.id, path: key.replace(/[#@].*/s, '') };
+  const { path } = spec.params;
+  const stack = { line: spec.id, path: typeof path === 'string' ? path : key.replace(/[#@].*/s, '') };
   if (!stored) return stack;
   const object = await requireToolPorts(ports).objects.get(stored.object);
   if (!object)

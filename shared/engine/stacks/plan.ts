@@ -22,6 +22,7 @@ import { clusterNotes, isSkippedStack, type PlannedStatus, setupNote } from '../
 import { needsEffects } from '../../model/run/run.ts';
 import { splitReference } from '../../plan/references.ts';
 import { leaves } from '../../plan/resolve.ts';
+import { publicProblem } from '../../render/text/public-report.ts';
 import { storeAttributeDigests } from '../../store/approvals/attribute-records.ts';
 import { isAcceptRun } from '../../store/overrides/acceptance.ts';
 import { shownCommand } from '../../text/shell-quote.ts';
@@ -163,7 +164,8 @@ async function planBeforeUpstream(
   const report = upstreamReport(changed, gaps ?? { unknown: pending });
   if (!result.problem) return { ...response, result: { ...result, upstream: report } };
   if (isCertainFailure(ran.outcome)) return response;
-  return waiting({ upstream: { ...report, error: result.problem.message }, ...kindPartOf(result) });
+  const error = publicProblem(result.problem).message;
+  return waiting({ upstream: { ...report, error }, ...kindPartOf(result) });
 }
 
 function runPlan(
