@@ -306,9 +306,8 @@ describe('a plan with the review role', () => {
     );
     const failed = await self.review(planProduction, { notes });
     expect([failed.exit, failed.text(screen)]).toEqual([1, expect.stringMatching(/app\/main\.tf:\d+/)]);
-    expect(failed.text(screen)).toMatch(
-      /`lockkeeper plan --env production` on this\s+branch, in a clone that has the review role/,
-    );
+    const advice = '`lockkeeper plan --env production` on this branch, in a clone that has the review role’s secret';
+    expect(failed.text(screen).replaceAll(/\s+/g, ' ')).toContain(advice);
     expect(printed(failed, notes)).not.toContain('UNLISTED');
   });
 

@@ -75,7 +75,7 @@ export async function installReviewRole({ query }: Statements, { names, review }
     GRANT EXECUTE ON FUNCTION ${reader} TO ${role};`);
 }
 
-export interface ReviewDatabase extends Statements {
+interface ReviewDatabase extends Statements {
   /** Host, port and database, for messages. */
   readonly name: string;
 }
