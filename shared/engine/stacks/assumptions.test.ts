@@ -95,6 +95,13 @@ test.each([
   expect([conclusion, report.lines.map(({ status }) => status)]).toEqual(expected);
 });
 
+test('the error of an early plan does not name a lock’s holder', async () => {
+  const { self, preview } = open();
+  self.instead = failing('infra/db', { cause: 'busy', lock: { who: 'kim@laptop' } });
+  const { report } = await preview(chain('1', '1', '1'));
+  expect(report.lines[1]).toMatchObject({ status: 'pending', upstream: { error: 'The state is locked.' } });
+});
+
 test('`when_changed` does not skip a stack whose upstream stack changes', async () => {
   const { self, release, preview } = open();
   const files = { 'infra/db/main.tf': '' };
@@ -107,7 +114,7 @@ test('`when_changed` does not skip a stack whose upstream stack changes', async 
   expect(plans()).toBe(before + 1);
 });
 
-test('one approval on the pull request releases a chain, each stage from a real plan', async () => {
+test('one approval on the pull request releases a chain, each stage from a real plan [MUT-7174]', async () => {
   const { self, approved, merge, live } = open();
   await approved(chain('1', '2', '3'));
   const previewJobs = self.runner.began.length;

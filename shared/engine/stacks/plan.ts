@@ -22,7 +22,6 @@ import { clusterNotes, isSkippedStack, type PlannedStatus, setupNote } from '../
 import { needsEffects } from '../../model/run/run.ts';
 import { splitReference } from '../../plan/references.ts';
 import { leaves } from '../../plan/resolve.ts';
-import { publicProblem } from '../../render/text/public-report.ts';
 import { storeAttributeDigests } from '../../store/approvals/attribute-records.ts';
 import { isAcceptRun } from '../../store/overrides/acceptance.ts';
 import { shownCommand } from '../../text/shell-quote.ts';
@@ -164,7 +163,8 @@ async function planBeforeUpstream(
   const report = upstreamReport(changed, gaps ?? { unknown: pending });
   if (!result.problem) return { ...response, result: { ...result, upstream: report } };
   if (isCertainFailure(ran.outcome)) return response;
-  const error = publicProblem(result.problem).message;
+  // Everyone reads it, and only this message of a job quotes the tool: it names the lock's holder.
+  const error = result.problem.code === 'TOOL_LOCKED' ? 'The state is locked.' : result.problem.message;
   return waiting({ upstream: { ...report, error }, ...kindPartOf(result) });
 }
 

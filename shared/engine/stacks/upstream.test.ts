@@ -90,7 +90,7 @@ test('a break-glass approval of an earlier stage stays in the report', async () 
   expect(report).toMatchObject({ head: 'unverified', warnings: [{ code: 'HEAD_UNVERIFIED' }] });
 });
 
-test('one approval is enough if only one of the two stacks changes [MUT-7174]', async () => {
+test('one approval is enough if only one of the two stacks changes', async () => {
   const self = createStackHarness();
   await answer(self.harness, await answer(self.harness, await asked(self, pair('1', '1'))));
   expect((await answer(self.harness, await asked(self, pair('2', '1'), 'two'))).outcome).toBe('complete');
