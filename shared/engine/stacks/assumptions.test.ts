@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { answer, throughAws } from '../../../test/support/harness/approvals.ts';
 import { openChain } from '../../../test/support/harness/chain.ts';
+import { runUntilIdle } from '../../../test/support/harness/fault-sweep.ts';
 import { decideOn } from '../../../test/support/harness/review-once.ts';
 import { createStackHarness, stackLine } from '../../../test/support/harness/stacks.ts';
 import { toolFailed } from '../../../test/support/ports/fake-stacks.ts';
@@ -173,3 +174,23 @@ test('an approval that expires between two stages asks again', async () => {
   expect([second.phase, second.approval.request?.q, live()[0]]).toEqual(['awaiting', 2, '1']);
   expect((await answer(harness, second, 'approve', throughAws('bob'))).approval.partial?.by).toEqual(['bob']);
 });
+
+test.each(['before', 'after', 'lost'] as const)(
+  'a fault %s a copy of the approval only delays a stage',
+  async (fault) => {
+    const { self, harness, approved, merge, live } = open();
+    await approved(chain('1', '2', '3').slice(0, 2));
+    // The copy is the first write after the stage has read the terms of the preview.
+    const { get } = harness.bucket.objects;
+    harness.bucket.objects.get = (key, ...more) => {
+      const isSecondStage = key.includes('/terms-') && self.state().live.size > 0;
+      if (isSecondStage && !harness.fates.met()) harness.fates.plan(0, fault, (name) => name === 'table.write');
+      return get(key, ...more);
+    };
+    const { id } = await merge();
+    await runUntilIdle(harness);
+    expect(harness.fates.met()).toContain('ann');
+    expect([(await harness.run(id)).outcome, live()]).toEqual(['complete', ['1', '2', undefined]]);
+    expect(self.jobs().filter((job) => job === 'apply')).toHaveLength(2);
+  },
+);
