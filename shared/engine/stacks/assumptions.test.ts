@@ -96,6 +96,17 @@ test.each([
   expect([conclusion, report.lines.map(({ status }) => status)]).toEqual(expected);
 });
 
+test('a plan of the default branch quotes a dependant’s certain error, and does not fail', async () => {
+  const { self, harness } = open();
+  self.instead = failing('infra/db', { isCertain: true });
+  harness.pull(7, 'one', chain('1', '1', '1'));
+  const run = await harness.command({ commit: 'one', environment: 'production', scope: 'main', intent: 'plan' });
+  await harness.quiet();
+  const { lines, incomplete } = await harness.report(run);
+  expect(lines.map(({ status }) => status)).toEqual(['create', 'pending', 'pending']);
+  expect([incomplete, lines[1]?.upstream?.error]).toEqual([['db', 'app'], expect.any(String)]);
+});
+
 test('the error of an early plan does not name a lock’s holder', async () => {
   const { self, preview } = open();
   self.instead = failing('infra/db', { cause: 'busy', lock: { who: 'kim@laptop' } });

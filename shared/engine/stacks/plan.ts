@@ -162,7 +162,8 @@ async function planBeforeUpstream(
   const gaps = ran.outcome.did === 'planned' ? (ran.outcome.plan.gaps ?? { today: ids }) : ran.outcome.gaps;
   const report = upstreamReport(changed, gaps ?? { unknown: pending });
   if (!result.problem) return { ...response, result: { ...result, upstream: report } };
-  if (isCertainFailure(ran.outcome)) return response;
+  // After the merge, a script may plan and then apply. That apply still releases the upstream stacks, so the plan must not stop it.
+  if (traitsOf(job.run).isUnmerged && isCertainFailure(ran.outcome)) return response;
   // Everyone reads it, and only this message of a job quotes the tool: it names the lock's holder.
   const error = result.problem.code === 'TOOL_LOCKED' ? 'The state is locked.' : result.problem.message;
   return waiting({ upstream: { ...report, error }, ...kindPartOf(result) });
