@@ -67,7 +67,12 @@ export interface Team {
   readonly stack: Stack;
   /** More variables for the CLI. */
   readonly variables: Record<string, string>;
+  /** The working tree. */
+  readonly folder: string;
+  git(...args: string[]): unknown;
   commit(commit: Commit, line?: object): void;
+  /** Runs a command, and expects the exit code. */
+  lockkeeper(exit: number, args: readonly string[]): Promise<Outcome>;
   /** Runs a command in production, and expects the exit code. */
   run(exit: number, ...args: string[]): Promise<Outcome>;
   /** Runs the `approve` command that a request printed. */
@@ -97,6 +102,9 @@ export async function openTeam({ onTestFinished }: TestContext, settings: object
   const team: Team = {
     stack,
     variables: user.environment,
+    folder: user.folder,
+    git: user.git,
+    lockkeeper,
     commit({ program, config, settings = '' }, line) {
       const files = programFiles(program);
       const changes = [{ id: 'app', adapter: 'pulumi', op: 'stack', path: 'app', stack: 'prod', config, ...line }];
