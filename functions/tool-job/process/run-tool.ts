@@ -17,6 +17,8 @@ export interface ToolCall {
   readonly lines?: (line: string) => void;
   /** For a log: sends stderr to `lines` too, and marks where a line was dropped. */
   readonly mergesErrors?: true;
+  /** Returns all of stderr, for a tool that answers there. It then counts towards the limit of stdout. */
+  readonly keepsErrors?: true;
   /** Who gets the first interrupt. By default a `tool` stops its own children. A shell or `npx` only waits for them. */
   readonly interrupts?: 'tool' | 'all';
   /** Lets the command run after a timeout or cancellation, with its own short time limit, to find out what was applied. */
@@ -25,7 +27,7 @@ export interface ToolCall {
   readonly describesProgram?: boolean;
 }
 
-/** `stdout` is empty if it was streamed to `lines`; `stderr` is cut to 64 KiB. Both are unmasked and may contain secrets. */
+/** `stdout` is empty if it was streamed to `lines`; `stderr` is cut to 64 KiB, unless it is kept. Both are unmasked and may contain secrets. */
 export interface ProcessOutput {
   readonly end: 'exited';
   /** The exit status; null when a signal ended it. */
@@ -84,7 +86,17 @@ export function createProcessRunner({
     () => setTimeout(() => overdue.abort('timed-out'), graceMs + readBackBudgetMs).unref(),
     { once: true },
   );
-  return ({ program, args, environment: own = {}, input, lines, mergesErrors, interrupts = 'tool', readsBack }) =>
+  return ({
+    program,
+    args,
+    environment: own = {},
+    input,
+    lines,
+    mergesErrors,
+    keepsErrors,
+    interrupts = 'tool',
+    readsBack,
+  }) =>
     new Promise((resolve) => {
       const [signal, grace] = readsBack ? [overdue.signal, Math.min(graceMs, readBackGraceMs)] : [ending, graceMs];
       if (signal.aborted) return resolve({ end: signal.reason });
@@ -103,7 +115,13 @@ export function createProcessRunner({
       const splitter = lines === undefined ? undefined : createLineSplitter(lines, dropped);
       const errorSplitter = lines && mergesErrors && createLineSplitter(lines, dropped);
       const chunks: Buffer[] = [];
+      const errorChunks: Buffer[] = [];
       let [size, stderr] = [0, ''];
+      function keep(kept: Buffer[], chunk: Buffer): void {
+        size += chunk.length;
+        if (size <= maxInputBytes) kept.push(chunk);
+        else endEarly('too-large');
+      }
       let early: 'too-large' | 'timed-out' | 'stopped' | undefined;
       let [secondInterrupt, killTimer]: (NodeJS.Timeout | undefined)[] = [];
 
@@ -122,13 +140,12 @@ export function createProcessRunner({
       const limit = readsBack === undefined ? undefined : setTimeout(() => endEarly('timed-out'), readBackMs);
 
       child.stdout.on('data', (chunk: Buffer) => {
-        if (splitter !== undefined) return splitter.take(chunk);
-        size += chunk.length;
-        if (size <= maxInputBytes) chunks.push(chunk);
-        else endEarly('too-large');
+        if (splitter !== undefined) splitter.take(chunk);
+        else keep(chunks, chunk);
       });
       child.stderr.on('data', (chunk: Buffer) => {
         if (errorSplitter) errorSplitter.take(chunk);
+        else if (keepsErrors) keep(errorChunks, chunk);
         else if (stderr.length < maxStderr) stderr += chunk.toString('utf8');
       });
       child.on('exit', (_exit, by) => {
@@ -143,11 +160,8 @@ export function createProcessRunner({
         if (early !== undefined) signalGroup(child, 'SIGKILL');
         splitter?.end();
         errorSplitter?.end();
-        finish(
-          early === undefined
-            ? { end: 'exited', exit, stdout: Buffer.concat(chunks), stderr: stderr.slice(0, maxStderr) }
-            : { end: early },
-        );
+        stderr = keepsErrors ? Buffer.concat(errorChunks).toString('utf8') : stderr.slice(0, maxStderr);
+        finish(early === undefined ? { end: 'exited', exit, stdout: Buffer.concat(chunks), stderr } : { end: early });
       });
 
       function finish(end: ToolExit): void {

@@ -251,11 +251,11 @@ test.each([
 ])('a unit that Terragrunt cannot evaluate fails with the cause: %s', async (reason, failure) => {
   const stdout = Buffer.from(JSON.stringify({ terraform_binary: 'tofu', working_dir: '/unit' }, null, 2));
   const log = [
-    'ERROR  Error: Unsupported attribute',
-    'ERROR    on /unit/terragrunt.hcl line 1:',
-    `DEBUG  Fetching info with error: ${reason}`,
+    { level: 'error', msg: 'Error: Unsupported attribute' },
+    { level: 'error', msg: '  on /unit/terragrunt.hcl line 1:' },
+    { level: 'debug', msg: `Fetching info with error: ${reason}` },
   ];
-  const job = openJob({}, { 'info print': { stdout, stderr: log.map((row) => `03:41:06.221 ${row}\n`).join('') } });
+  const job = openJob({}, { 'info print': { stdout, stderr: log.map((row) => JSON.stringify(row)).join('\n') } });
   for (const name of ['terragrunt.hcl', '../.git']) job.write(name, '');
   await expect(terragruntDriver(job.place).prepare()).rejects.toMatchObject({ failure });
 });

@@ -16,9 +16,12 @@ import { readerContext, type StackContext } from '../../stack/driver.ts';
 
 const maxStateBytes = 128 * 1024 * 1024;
 
-/** A plain plan file is a zip that holds the refreshed state. Undefined for other formats, such as OpenTofu's encrypted plans. */
-export function plannedState(planFile: string): string | undefined {
-  return orUndefined(() => fileInZip(readFileSync(planFile), 'tfstate', maxStateBytes).toString('utf8'));
+/**
+ * A plain plan file is a zip that holds the refreshed state, and as `tfstate-prev` the one before the refresh.
+ * Undefined for other formats, such as OpenTofu's encrypted plans.
+ */
+export function plannedState(planFile: string, copy: 'tfstate' | 'tfstate-prev' = 'tfstate'): string | undefined {
+  return orUndefined(() => fileInZip(readFileSync(planFile), copy, maxStateBytes).toString('utf8'));
 }
 
 /**

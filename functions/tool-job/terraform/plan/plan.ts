@@ -26,6 +26,7 @@ import { callFailed, type StreamResult } from '../output/call-result.ts';
 import { warnOfFailedChecks } from '../output/checks.ts';
 import { diffOf, jsonOf, type PlanDocument, readPlan, type StateDocument } from '../output/documents.ts';
 import { contentOf, plannedState, stateLeftAsIs, stateOnlyIn } from '../output/planned-state.ts';
+import { maskRemoteOutputs } from '../output/remote-outputs.ts';
 import { adoptedEdits } from './adopted-edits.ts';
 import { findEdits } from './find-edits.ts';
 import { withOutsideDrift } from './outside-drift.ts';
@@ -56,7 +57,10 @@ export async function createPlan(
   const state = await calls.pullState('plan-failed');
   const result = ahead ?? (await runPlan(job, calls, file));
   rejectRemoteExecution(job, result, file);
-  if (!isSuccess(result.end)) throw await planFailed(job, calls, result);
+  if (!isSuccess(result.end)) {
+    maskRemoteOutputs(job, file, await calls.pulledText());
+    throw await planFailed(job, calls, result);
+  }
   if (statSync(file).size > maxPlanBytes)
     throw new ToolFailed({
       cause: 'output-too-large',
@@ -98,7 +102,7 @@ async function withAdoptedEdits(job: StackContext, calls: Calls, plan: PlanDocum
 /** Parses a saved plan with `show -json`. @throws ToolFailed `not-understood`, `output-too-large`, or `defaultCause` */
 export async function showPlan(
   job: StackContext,
-  { call, shown, data }: Calls,
+  { call, shown, data, pulledText }: Calls,
   file: string,
   defaultCause: 'plan-failed' | 'apply-failed',
 ): Promise<PlanDocument> {
@@ -113,6 +117,7 @@ export async function showPlan(
     });
   if (end.end === 'exited' && end.exit !== 0) job.log.append(end.stderr);
   if (!isSuccess(end)) throw callFailed(end, defaultCause, `${job.work.tool} show`);
+  maskRemoteOutputs(job, file, await pulledText(), end.stdout);
   const document = readPlan(end.stdout, job, readAttributeUses(job.root, data, job.work.tool));
   shown.set(digest, document);
   return document;

@@ -2,7 +2,9 @@ import { readFileSync } from 'node:fs';
 import { relative, resolve } from 'node:path';
 import { byOwnBlock, excludeIn, excludes, exclusionOf } from '../../../../shared/iac/terraform/commands/exclusion.ts';
 import {
+  debugEnvironment,
   engineOutput,
+  readDebugLog,
   terragruntArgs,
   terragruntEnvironment,
   terragruntVersionIn,
@@ -111,13 +113,22 @@ function withMocksNamed(error: unknown, { work, log }: StackContext): unknown {
   return new ToolFailed({ ...error.failure, message: `${error.message} ${why} ${applyFirst}` });
 }
 
+/** Also masks the sensitive outputs of the unit's dependencies. */
 async function readUnit(job: StackContext): Promise<Unit> {
   const { run, log } = job;
-  const end = await run({ program: 'terragrunt', args: ['info', 'print'], environment: terragruntEnvironment });
-  if (end.end === 'exited') log.append(end.stderr);
+  const ran = await run({
+    program: 'terragrunt',
+    args: ['info', 'print'],
+    environment: debugEnvironment,
+    keepsErrors: true,
+  });
+  const { visible, failure, secrets } = readDebugLog(ran.end === 'exited' ? ran.stderr : '');
+  const end = ran.end === 'exited' ? { ...ran, stderr: visible } : ran;
+  log.addSecret(secrets);
+  log.append(visible);
   const unit = isSuccess(end) ? unitIn(end.stdout.toString('utf8')) : undefined;
   if (unit === undefined) throw callFailed(end, 'init-failed', 'terragrunt info print');
-  if (!unit.folder.includes('.terragrunt-cache')) await rejectUnevaluatedUnit(job, end);
+  if (failure !== undefined && !unit.folder.includes('.terragrunt-cache')) rejectUnevaluatedUnit(job, end, failure);
   return unit;
 }
 
@@ -134,14 +145,7 @@ function engineContext(job: StackContext, unit: Unit, units: AssumedUnits | unde
 }
 
 /** If it cannot evaluate the unit, `info print` exits 0 with the unit's own folder, and gives the reason only in its debug log. */
-async function rejectUnevaluatedUnit({ run, work, log }: StackContext, printed: ToolExit): Promise<void> {
-  const end = await run({
-    program: 'terragrunt',
-    args: ['info', 'print'],
-    environment: { ...terragruntEnvironment, TG_LOG_LEVEL: 'debug' },
-  });
-  const reason = end.end === 'exited' ? end.stderr.split('Fetching info with error:')[1] : undefined;
-  if (reason === undefined) return;
+function rejectUnevaluatedUnit({ work, log }: StackContext, printed: ToolExit, reason: string): never {
   log.append(reason);
   if (!reason.includes('detected no outputs'))
     throw callFailed(printed, 'init-failed', `Reading the Terragrunt configuration of ${work.root.path}`);

@@ -1,8 +1,9 @@
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { basename } from 'node:path';
 import { parseHcl } from '../../../../shared/iac/hcl/parse.ts';
 import { attributesIn, callsTo, expressionsIn, nodesIn } from '../../../../shared/iac/hcl/syntax.ts';
 import { withoutMockOutputs } from '../../../../shared/iac/terraform/configuration/mock-outputs.ts';
+import { filesBelow } from '../../../../shared/iac/terraform/configuration/module-files.ts';
 
 /** Removes the mock outputs from the job's checkout, which covers includes and `read_terragrunt_config`. Returns whether there were any. */
 export function removeMockOutputs(files: readonly string[]): boolean {
@@ -18,19 +19,13 @@ export function removeMockOutputs(files: readonly string[]): boolean {
 
 /** Every file in the checkout that Terragrunt may read as configuration. */
 export function configurationFiles(source: string): string[] {
-  const files = filesIn(source);
+  const files = filesBelow(source);
   const configurations = new Set(files.filter((file) => /\.hcl(?:\.json)?$/.test(file)));
   for (const file of configurations)
     for (const name of includedNames(file, readFileSync(file, 'utf8')))
       for (const other of files) if (basename(other) === name) configurations.add(other);
   return [...configurations];
 }
-
-/** Does not follow links, which can form a loop. */
-const filesIn = (folder: string): string[] =>
-  readdirSync(folder, { withFileTypes: true }).flatMap((entry) =>
-    entry.isDirectory() ? filesIn(join(folder, entry.name)) : entry.isFile() ? [join(folder, entry.name)] : [],
-  );
 
 /** Included files whose names do not end in `.hcl`. */
 function includedNames(file: string, text: string): string[] {

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import type { LineReport, RunReport } from '../../../../shared/model/run/report.ts';
+import { isSkippedStack, type LineReport, type RunReport } from '../../../../shared/model/run/report.ts';
 import type { RunWithRequest } from '../../../../shared/model/run/run.ts';
 import { renderTerminal } from '../../../../shared/render/terminal/terminal.ts';
 import { openChain } from '../../../../test/support/harness/chain.ts';
@@ -105,10 +105,20 @@ describe.skipIf(isMissing).each(['terraform', 'tofu'])('a merge preview with %s'
     const text = renderTerminal(unknown.report, { colour: false, width: 200 });
     expect(text).toMatch(/It uses `net.id`, which is not known until then[\s\S]*Incomplete plan/);
     expect(text).not.toContain('fallback');
-    const previews = [changed, renamed, unknown];
-    const stored = harness.memory.items().filter(({ pk }) => previews.some(({ run }) => pk.includes(run.id)));
     expect(inputsOf(changed.report, 'app')).toHaveProperty(['terraform_data.p']);
-    expect(JSON.stringify([previews, stored, harness.logged])).not.toContain(canary);
+    expect(JSON.stringify([changed, renamed, unknown, harness.memory.items(), harness.logged])).not.toContain(canary);
+  });
+
+  it('hides a sensitive output of a root that `when_changed` skips', async () => {
+    const { harness, release, preview, line, root, reads } = open(tool);
+    const lines = [line('net', [], { when_changed: true }), line('app', ['net'])];
+    const net = root('net', secret(canary), output('name', '"one"'));
+    await release(lines, { ...net, ...root('app') });
+    const app = root('app', reads('net'), uses('a', of('net', 'name')), uses('p', of('net', 'password')));
+    const { report } = await preview(lines, { ...net, ...app });
+    expect(isSkippedStack(lineOf(report, 'net'))).toBe(true);
+    expect(inputsOf(report, 'app')).toEqual({ 'terraform_data.a': 'one', 'terraform_data.p': 'sensitive' });
+    expect(JSON.stringify([report, harness.memory.items(), harness.logged])).not.toContain(canary);
   });
 
   it('follows new roots through modules, workspaces, for_each and variables', async () => {

@@ -2,9 +2,10 @@
 
 import { parseOutputText } from '../../../../shared/iac/terraform/state/assumed-state.ts';
 import { valueAt } from '../../../../shared/json/attribute-path.ts';
-import { isList, isMap, type Json, jsonEquals } from '../../../../shared/json/json-value.ts';
+import { isMap, type Json, jsonEquals } from '../../../../shared/json/json-value.ts';
 import type { ChangedStack, UpstreamGaps } from '../../../../shared/model/iac/upstream.ts';
-import { type AssumedState, remoteState } from './remote-states.ts';
+import { dataSourcesIn, remoteState } from '../output/remote-outputs.ts';
+import type { AssumedState } from './remote-states.ts';
 
 /** An instance of a data source that the plan has read. */
 export interface DataRead {
@@ -17,20 +18,13 @@ export interface DataRead {
 }
 
 export function dataReads(document: Json, states: readonly AssumedState[]): DataRead[] {
-  return resourcesIn(valueAt(document, ['prior_state', 'values', 'root_module']))
-    .filter((value) => valueAt(value, ['mode']) === 'data')
-    .map((value) => ({
-      address: String(valueAt(value, ['address'])),
-      name: String(valueAt(value, ['name'])),
-      isRemoteState: valueAt(value, ['type']) === remoteState,
-      state: states.find(({ file }) => file === valueAt(value, ['values', 'config', 'path'])),
-      outputs: valueAt(value, ['values', 'outputs']),
-    }));
-}
-
-function resourcesIn(module: Json | undefined): Json[] {
-  const [resources, children] = [valueAt(module, ['resources']), valueAt(module, ['child_modules'])];
-  return [...(isList(resources) ? resources : []), ...(isList(children) ? children.flatMap(resourcesIn) : [])];
+  return dataSourcesIn(document).map((value) => ({
+    address: String(valueAt(value, ['address'])),
+    name: String(valueAt(value, ['name'])),
+    isRemoteState: valueAt(value, ['type']) === remoteState,
+    state: states.find(({ file }) => file === valueAt(value, ['values', 'config', 'path'])),
+    outputs: valueAt(value, ['values', 'outputs']),
+  }));
 }
 
 const maxDataSources = 5;

@@ -25,7 +25,7 @@ import { type AssumedState, type RedirectedModule, redirectRemoteStates, unknown
 import { makeVariablesUnknown } from './unknown-variables.ts';
 
 /**
- * Masks the sensitive outputs of the upstream stacks, which reach the root unmarked.
+ * Masks the sensitive outputs of the upstream stacks, also those that the assumed states and the new code no longer have.
  * @throws ToolFailed `plan-failed` if the job would save or apply its plan.
  */
 export function acceptAssumptions({ work, log }: Pick<StackContext, 'work' | 'log'>): void {

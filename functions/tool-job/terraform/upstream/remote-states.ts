@@ -11,6 +11,7 @@ import { filledOutput } from '../../../../shared/iac/terraform/state/assumed-sta
 import { exactJson } from '../../../../shared/iac/values/output-value.ts';
 import { isList, isMap, type Json } from '../../../../shared/json/json-value.ts';
 import type { NextState } from '../../../../shared/model/iac/upstream.ts';
+import { remoteState } from '../output/remote-outputs.ts';
 import { upstreamFile } from '../plan/saved-plan.ts';
 import {
   applyEdits,
@@ -23,8 +24,6 @@ import {
   type Traversal,
   unknownValue,
 } from './edit-module.ts';
-
-export const remoteState = 'terraform_remote_state';
 
 /** An upstream stack whose outputs change, and the file of its assumed state. */
 export interface AssumedState {

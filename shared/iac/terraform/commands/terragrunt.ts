@@ -2,6 +2,8 @@
 import { basename } from 'node:path';
 import { z } from 'zod';
 import { parseEmbeddedJson } from '../../../drift/format/masking.ts';
+import { orUndefined } from '../../../errors/error.ts';
+import { parseNumbersAsText } from '../../../json/exact-json.ts';
 import { tryParseJson } from '../../../json/json-value.ts';
 
 /** Retries are off because a saved plan is stale after a partial apply. The log level keeps the warning about mock outputs visible. */
@@ -41,6 +43,45 @@ export function unitIn(printed: string): Unit | undefined {
       folder: data.working_dir,
     }
   );
+}
+
+/** Terragrunt tells some facts only in its debug log. That log holds secrets, so only `visible` may be stored. */
+export const debugEnvironment: Readonly<Record<string, string>> = {
+  ...terragruntEnvironment,
+  TG_LOG_LEVEL: 'debug',
+  TG_LOG_FORMAT: 'json',
+  TG_LOG_CUSTOM_FORMAT: '',
+};
+
+export interface DebugLog {
+  /** What it would have printed without debugging. */
+  readonly visible: string;
+  /** Why it could not evaluate the unit. */
+  readonly failure: string | undefined;
+  /** The values of the dependencies' sensitive outputs, which reach the unit's inputs unmarked. */
+  readonly secrets: readonly unknown[];
+}
+
+const logEntry = z.object({ level: z.string(), msg: z.string() });
+const printedOutputs = z.record(z.string(), z.object({ sensitive: z.boolean().optional(), value: z.unknown() }));
+
+/** @param stderr of `terragrunt info print` with {@link debugEnvironment}. */
+export function readDebugLog(stderr: string): DebugLog {
+  const entries = stderr
+    .split('\n')
+    .map((line) => logEntry.safeParse(tryParseJson(line)).data ?? { level: 'stderr', msg: line });
+  const debug = entries.flatMap(({ level, msg }) => (level === 'debug' ? [msg] : []));
+  const outputs = debug.flatMap((message) => {
+    const [, printed = ''] = /^Retrieved output from .*? as json: (.*)/s.exec(message) ?? [];
+    // A hook may print before `output -json`. Outputs that were read from a bucket are on one line, and text follows them.
+    const json = printed.match(/^\{(?:\n {2}"[\s\S]*?\n\}|".*\})/gm)?.at(-1);
+    return Object.values(printedOutputs.safeParse(json && orUndefined(() => parseNumbersAsText(json))).data ?? {});
+  });
+  return {
+    visible: entries.flatMap(({ level, msg }) => (level === 'debug' ? [] : [msg])).join('\n'),
+    failure: debug.flatMap((message) => message.split('Fetching info with error:')[1] ?? [])[0],
+    secrets: outputs.flatMap(({ sensitive, value }) => (sensitive ? [value] : [])),
+  };
 }
 
 const texts = z.array(z.string()).nullish();

@@ -33,6 +33,12 @@ export function optionalText(file: string): string {
   });
 }
 
+/** Does not follow links, which can form a loop. */
+export const filesBelow = (folder: string): string[] =>
+  readdirSync(folder, { withFileTypes: true }).flatMap((entry) =>
+    entry.isDirectory() ? filesBelow(join(folder, entry.name)) : entry.isFile() ? [join(folder, entry.name)] : [],
+  );
+
 /** Reads the root module in `folder`. */
 export const readDeclarations = (folder: string, tool: string): Declarations =>
   declarationsIn(readModuleFiles(folder, tool));
