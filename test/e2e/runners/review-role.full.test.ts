@@ -311,6 +311,24 @@ describe('a plan with the review role', () => {
     expect(printed(failed, notes)).not.toContain('UNLISTED');
   });
 
+  test('hides a sensitive output that the changed root reads from a skipped root’s state', async () => {
+    const self = await start(roots);
+    const reader = `${app('small')}
+      data "terraform_remote_state" "net" {
+        backend = "local"
+        config  = { path = "${join(self.root, 'states', 'net.tfstate')}" }
+      }
+      resource "terraform_data" "reader" {
+        for_each         = toset(["cidr", "password"])
+        triggers_replace = "read \${data.terraform_remote_state.net.outputs[each.key]}"
+      }`;
+    self.push('pr-1', self.terraformRoot('app', reader));
+    const result = await self.review(planProduction);
+    expect(statusesOf(result)).toMatchObject({ net: 'skipped by when_changed', app: 'update' });
+    expect(result.text(screen)).toContain('read 10.0.0.0/16');
+    expect(printed(result)).not.toContain('CANARY');
+  });
+
   test('a laptop reads the tool’s error and the complete diff, and advice without the secret names it', async () => {
     const self = await start(roots);
     self.push('feature', {});

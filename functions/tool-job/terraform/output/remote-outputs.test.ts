@@ -6,7 +6,11 @@ import { readDebugLog } from '../../../../shared/iac/terraform/commands/terragru
 import { createToolLog } from '../../diagnostics/tool-log.ts';
 import { maskRemoteOutputs, remoteState } from './remote-outputs.ts';
 
-const outputs = { id: 'value-of-id', api_token: 'value-of-token', db: { host: 'value-of-host', pass: 'value-of-pass' } };
+const outputs = {
+  id: 'value-of-id',
+  api_token: 'value-of-token',
+  db: { host: 'value-of-host', pass: 'value-of-pass' },
+};
 
 /** The values of `outputs` that stay readable in a checkout with these files. */
 function readable(files: Readonly<Record<string, string>>): string[] {
