@@ -66,6 +66,7 @@ const rules = [
       'functions/cli/backends/remote/aws-problem.ts',
       'functions/cli/parser-error.ts',
       'shared/iac/pulumi/commands/diagnostics.ts',
+      'shared/iac/terraform/commands/terragrunt.ts',
       'shared/platform/aws/aws-errors.ts',
       'shared/platform/aws/codebuild-runner.ts',
       'shared/platform/github/client/failed-call.ts',
@@ -104,6 +105,7 @@ const rules = [
     except: [
       // These read the text of a commit, a library or a tool.
       'functions/tool-job/terraform/output/events.ts',
+      'shared/iac/terraform/commands/terragrunt.ts',
       'shared/platform/github/commits.ts',
       'shared/render/text/commit-text.ts',
       'shared/reporting/publish/notifications/post-notification.ts',
