@@ -48,7 +48,14 @@ export async function mergePreviewCommand(
   const { commit, base } = await checkOutMerge(folder, head, defaultBranch);
   reporter.note(`Planning commit ${head.slice(0, 7)} as merged into ${defaultBranch} at ${base.slice(0, 7)}.`);
   const result = await context.execute('plan', { ...input, sha: commit }, context);
-  return { ...result, document: { ...result.document, ...({ base } satisfies MergeDocument) } };
+  return withoutBranchNote({ ...result, document: { ...result.document, ...({ base } satisfies MergeDocument) } });
+}
+
+/** The note that tells a terminal's user what a branch's plan means would be a warning on every pull request. */
+function withoutBranchNote(result: CommandResult): CommandResult {
+  if (!result.report) return result;
+  const warnings = result.report.warnings.filter(({ code }) => code !== 'MERGE_PREVIEW');
+  return { ...result, report: { ...result.report, warnings }, document: { ...result.document, warnings } };
 }
 
 const skipped = (reason: NonNullable<MergeDocument['reason']>, text: string): CommandResult =>
