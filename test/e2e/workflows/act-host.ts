@@ -10,8 +10,8 @@ import { openAct, type WorkflowRun } from './act.ts';
 import type { Project, PullRequest } from './project.ts';
 
 export interface ActHost {
-  /** Opens, updates or closes a pull request, and runs its jobs. */
-  changed(pull: PullRequest): Promise<WorkflowRun>;
+  /** Opens, updates or closes a pull request, and runs its jobs, or only `job`. */
+  changed(pull: PullRequest, environment?: string, job?: string): Promise<WorkflowRun>;
   /** Runs the jobs of an event on the default branch. */
   started(event: string, environment: string, payload?: object, job?: string): Promise<WorkflowRun>;
   cancel(): void;
@@ -34,7 +34,7 @@ export async function actHost(project: Pick<Project, 'origin' | 'machine'>, gith
     variables: { ...api.variables, GITHUB_REPOSITORY: api.repository, GITHUB_REPOSITORY_ID: '2', GITHUB_REF: ref },
   });
   return {
-    changed({ number, branch, sha, state }) {
+    changed({ number, branch, sha, state }, environment = 'lockkeeper-preview', job = undefined) {
       const action = state !== 'open' ? 'closed' : api.pulls.has(number) ? 'synchronize' : 'opened';
       const pull = {
         number,
@@ -43,9 +43,14 @@ export async function actHost(project: Pick<Project, 'origin' | 'machine'>, gith
         base: { ref: 'main', repo: repository() },
       };
       git(origin, 'update-ref', `refs/pull/${number}/head`, sha);
+      // The fake keeps the comments of one pull request.
+      if (!api.pulls.has(number)) api.comments.length = 0;
       api.pulls.set(number, pull);
       const payload = { action, number, pull_request: pull };
-      return act.run(eventOf('pull_request', 'lockkeeper-preview', payload, `refs/pull/${number}/merge`));
+      return act.run({
+        ...eventOf('pull_request', environment, payload, `refs/pull/${number}/merge`),
+        ...(job && { job }),
+      });
     },
     started: (name, environment, payload = {}, job = undefined) =>
       act.run({ ...eventOf(name, environment, payload, 'refs/heads/main'), ...(job && { job }) }),
