@@ -415,3 +415,41 @@ test('notes a timer that delays rollbacks until it has moved, and adds no second
   expect(await timerNotes()).toEqual([expect.stringContaining(`${soak} has no timer`)]);
   expect([await setUpAll(), rulesOf(soak), await timerNotes()]).toEqual([0, { wait_timer: 120 }, []]);
 });
+
+test('an opt-in adds an open environment with the review role and its own token, which doctor checks', async () => {
+  const { github, cwd, folder, run, printed, saved, secretsAt } = await start();
+  const review = 'lockkeeper-production-review';
+  await run(setUp);
+  rmSync(folder, { recursive: true });
+  const settings = 'plan_on_pull_request: ci, read_credentials: { NEON_API_KEY: NEON_READER }';
+  const policy = join(cwd, 'lockkeeper.yaml');
+  writeFileSync(policy, `${readFileSync(policy, 'utf8')}environments: { production: { ${settings} } }\n`);
+  const doctor = async (secret?: string): Promise<string> => JSON.stringify(await run('doctor', only(secret)));
+  expect(await doctor()).toContain('the workflow has no job for production-review');
+  await run('init --ci github');
+  expect(await doctor()).toContain(`${review} does not exist`);
+
+  await expect(run('state init --github --secret-from production/NEON_READER=ONE')).rejects.toThrow('does not read');
+  const optIn = await run('state init --github --secret-from production-review/NEON_READER=ONE');
+
+  expect(optIn.exit).toBe(0);
+  const first = saved('review');
+  expect(github.environments[review]).toEqual({
+    rules: {},
+    branches: [],
+    secrets: { LOCKKEEPER_STATE: first, NEON_READER: 'canary-preview' },
+  });
+  expect(await doctor(first)).toMatch(/^\{"exit":0/);
+
+  await run('state init --new-password review');
+  expect(await doctor(saved('review'))).toContain(`LOCKKEEPER_STATE in ${review} does not hold the current password`);
+  rmSync(folder, { recursive: true });
+  Object.assign(github.environments[review] ?? {}, { secrets: { NEON_READER: 'kept' } });
+  expect(JSON.stringify(await run('state init --github'))).toContain('--new-password review');
+  expect((await run('state init --github --new-password review')).exit).toBe(0);
+  expect(secretsAt(review)).toEqual({ LOCKKEEPER_STATE: saved('review'), NEON_READER: 'kept' });
+
+  Object.assign(github.environments[review] ?? {}, { rules: selected, branches: [main] });
+  expect(await doctor()).toContain(`${review} refuses pull requests`);
+  expect(printed.join()).not.toMatch(/canary|lks1_|Lk1-/);
+});
