@@ -397,7 +397,7 @@ const lists: readonly BadPolicy[] = [
     47,
     '`A_KEY` is a write credential',
   ],
-  ['plans on pull requests by a word', inProduction('plan_on_pull_request: yes'), 4, 27, 'must be true or false'],
+  ['plans on pull requests by a word', inProduction('plan_on_pull_request: yes'), 4, 27, '`true`, `false` or `ci`'],
   ['has checks sometimes', file('checks: sometimes\n'), 2, 9, 'must be `always`'],
   [
     'writes a host with its scheme',

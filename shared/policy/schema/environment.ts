@@ -208,7 +208,7 @@ export const environment = z
         'Drift scans of resources applied from the default branch. Scheduled scans need an installation. Locally, use the `drift` command.',
       ),
     plan_on_pull_request: z
-      .union([z.boolean(), z.literal('ci')])
+      .literal([true, false, 'ci'])
       .optional()
       .describe(
         'Lets a pull request’s preview of this environment call `http` hosts, read AWS, run `verify` requests and run infrastructure tools with `stacks.plan_role`. It gets no secrets but `read_secrets`. With `ci`, generated workflows also get a job for it. Default: `false`.',

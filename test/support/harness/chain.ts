@@ -7,7 +7,7 @@ import { answer, throughAws } from './approvals.ts';
 import { commitOf, type Harness } from './harness.ts';
 import { enableReviewOnce, reviewedPull } from './review-once.ts';
 
-export type Files = Readonly<Record<string, string>>;
+type Files = Readonly<Record<string, string>>;
 
 export interface Chain {
   /** Releases a commit to production, with bob's approval of each stage. */
