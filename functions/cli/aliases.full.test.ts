@@ -46,6 +46,7 @@ const story = [
   ['schema', 'tools schema', 'policy', 0],
   ['completion', 'tools completion', 'bash', 0],
   ['dispatch', 'tools dispatch', 'plan --env preview', 2],
+  ['merge-preview', 'tools merge-preview', '--env production', 2],
   ['mcp', 'tools mcp', '--installation Live --local', 2],
   ['plan --stack Live', 'plan --installation Live', '--local', 2],
 ] as const;
