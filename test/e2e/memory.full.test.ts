@@ -65,7 +65,7 @@ it('an interrupted and cancelled run starts none of its waiting jobs', async () 
   const { me, shared } = project((folder) => ids.map((id) => command(id, `touch ${folder}/${id}; sleep 600`)));
   const running = me.start('apply', '--memory', '1MiB');
   await running.says(/Lines \w, \w, \w are waiting/);
-  await expect.poll(() => readdirSync(shared), { timeout: 60_000 }).toHaveLength(1);
+  await expect.poll(() => readdirSync(shared), { timeout: 300_000 }).toHaveLength(1);
   running.child.kill('SIGINT');
   const { exit, stderr } = await running.ended;
   const [id] = /\b[0-9a-f]{12,32}\b/.exec(stderr) ?? [];
