@@ -40,6 +40,7 @@ setTimeout(() => {
   globalThis.kept = Buffer.alloc(600 * 2 ** 20, 1);
   log('+');
   setTimeout(() => log('-'), 3000);
+// real-time: a job grows after its start, which is what the gate must allow for.
 }, 1000);`;
 
 it('commands that grow late run within the budget, and the next run knows what they need', async () => {
