@@ -160,6 +160,7 @@ changes:
 
     expect(parse(read(workflowPath)).permissions).toEqual({});
     expect(parse(read(workflowPath)).env.LOCKKEEPER_STATE_REPOSITORY).toContain('vars.LOCKKEEPER_STATE_REPOSITORY');
+    expect(parse(read(workflowPath)).env.LOCKKEEPER_MEMORY).toContain('vars.LOCKKEEPER_MEMORY');
     expect(Object.entries(jobs).map(([id, { environment }]) => `${id} in ${environment}`)).toEqual([
       'preview in lockkeeper-preview',
       'soak-production-web in lockkeeper-production-soak',

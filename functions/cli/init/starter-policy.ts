@@ -77,7 +77,8 @@ const stackAdvice = [
   '# Stacks are applied after a merge and an approval. For each environment:',
   '# - Give the tool its access under `stacks`: `plan_role` and `apply_role` for AWS, `secrets` for other providers.',
   '# - List `approvers` to choose who approves.',
-  '# - Set `plan_on_pull_request: true` for plans on pull requests. Their unreviewed code then gets `plan_role`.',
+  '# - For plans on pull requests, set `plan_on_pull_request` to `ci` in CI, or to `true` on an installation.',
+  '#   Their unreviewed code then gets `plan_role`.',
 ];
 
 /** `plans` replaces the default plan, so a list keeps that plan if it exists. */

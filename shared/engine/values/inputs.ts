@@ -84,11 +84,14 @@ export async function readDependencies(
   const dead = found.find((needed) => !acceptedStatuses.has(needed.result?.status ?? ''));
   if (dead || found.length < lines.length) {
     const id = dead?.spec.id ?? 'unknown';
+    // A removal reverses the order, so the other line is the dependant.
+    const order = acceptedStatuses.has('destroyed') ? 'is removed after' : 'depends on';
+    const relation = follows.includes(id) || isRollingBack(run) ? 'goes back after' : order;
     return {
       state: 'dead',
       problem: {
         code: 'DEPENDENCY_BLOCKED',
-        message: `This line ${follows.includes(id) ? 'goes back after' : 'depends on'} line ${id}, which ended with status ${dead?.result?.status ?? 'unknown'}.`,
+        message: `This line ${relation} line ${id}, which ended with status ${dead?.result?.status ?? 'unknown'}.`,
         details: { line: id },
       },
     };

@@ -273,6 +273,7 @@ function text(pipeline: Pipeline, action: string): string {
     'permissions: {}',
     'env:',
     `  LOCKKEEPER_STATE_REPOSITORY: ${expression('vars.LOCKKEEPER_STATE_REPOSITORY')}`,
+    `  LOCKKEEPER_MEMORY: ${expression('vars.LOCKKEEPER_MEMORY')}`,
     'jobs:',
     jobs.map((job) => entryRows(job).join('\n').replace(/^/gm, '  ')).join('\n\n'),
   ]);

@@ -109,8 +109,8 @@ function withMocksNamed(error: unknown, { work, log }: StackContext): unknown {
     error.failure.cause === 'excluded'
   )
     return error;
-  const why = `Lockkeeper never applies mock_outputs, so each output that ${work.root.path} reads must be in the state of its dependency.`;
-  return new ToolFailed({ ...error.failure, message: `${error.message} ${why} ${applyFirst}` });
+  const advice = `If ${work.root.path} reads an output of a dependency, check the output's name, and that \`depends_on\` names the dependency's line: mock_outputs are never applied.`;
+  return new ToolFailed({ ...error.failure, message: `${error.message} ${advice}` });
 }
 
 /** Also masks the sensitive outputs of the unit's dependencies. */

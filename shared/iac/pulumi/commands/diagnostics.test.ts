@@ -19,6 +19,15 @@ describe('Pulumi diagnostics', () => {
     ]);
   });
 
+  it('leave out the steps that were not reached after a resource failed', () => {
+    const [cdn, web] = ['cdn', 'web'].map((name) => `${demo}pulumi-nodejs:dynamic:Obj::${name}`);
+    const found = diagnosticsOf([
+      { severity: 'error', urn: cdn, message: 'quota exceeded' },
+      { severity: 'error', urn: web, message: `expected resource operations for ${web} but none were seen` },
+    ]);
+    expect(found).toEqual([{ severity: 'error', kind: 'failed', address: cdn }]);
+  });
+
   it.each([
     [
       'up-violates-plan.ndjson',

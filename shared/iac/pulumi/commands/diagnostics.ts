@@ -4,6 +4,7 @@ import type { Diagnostic, ToolFailure, ToolFailureCause } from '../../../model/i
 import { isoTime } from '../../../time/timestamps.ts';
 import { errorsFirst } from '../../values/errors-first.ts';
 import { noSuchStackExitCode } from './arguments.ts';
+import { rootType } from './change.ts';
 import type { PulumiMessage } from './event.ts';
 
 /**
@@ -49,8 +50,16 @@ export function diagnosticsOf(
       ...positionIn?.(message),
     }),
   );
-  return [...new Map(all.map((diagnostic) => [JSON.stringify(diagnostic), diagnostic])).values()];
+  // After a resource's error, Pulumi also complains of each planned step that it did not reach.
+  const causes = all.some(isResourceError) ? all.filter(({ kind }) => kind !== 'expected-change-not-seen') : all;
+  return [...new Map(causes.map((diagnostic) => [JSON.stringify(diagnostic), diagnostic])).values()];
 }
+
+const isResourceError = ({ severity, kind, address }: Diagnostic): boolean =>
+  severity === 'error' &&
+  kind !== 'expected-change-not-seen' &&
+  address !== undefined &&
+  urnParts(address)?.type !== rootType;
 
 /** Fallback for a failure without an error event. */
 export function diagnosticOfExit(exit: number | null, stderr: string): Diagnostic {
