@@ -113,10 +113,14 @@ const spellers: Readonly<Record<Channel, readonly Speller[]>> = {
 
 const readsRun: ReadonlySet<Step['verb']> = new Set(['output', 'log', 'receipt']);
 
-/** A plan with the review role cannot be resumed, and only a user's machine keeps it. */
+/** Only a user's machine keeps a plan with the review role. Other readers must plan again to read it. */
+export const lacksStoredRun = ({ hasReviewRole, channel }: Reader): boolean =>
+  hasReviewRole === true && channel !== 'terminal';
+
+/** A plan with the review role cannot be resumed. */
 function withoutStoredRun({ verb }: Step, reader: Reader): Offer | undefined {
   if (verb === 'retry') return { as: 'repeat' };
-  if (reader.channel === 'terminal' || !readsRun.has(verb)) return undefined;
+  if (!lacksStoredRun(reader) || !readsRun.has(verb)) return undefined;
   const command = commandOf({ verb: 'plan' }, { ...reader, branch: undefined, pullRequest: undefined });
   return { as: 'command', command, where: 'on this branch, in a clone that has the review role’s secret' };
 }

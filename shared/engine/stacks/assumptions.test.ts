@@ -69,6 +69,8 @@ test('a preview that lacks an output names it, is not green and cannot be approv
   expect([conclusion, report.incomplete, run.approval.request]).toEqual(['neutral', ['db'], undefined]);
   expect(JSON.parse(statusJson(report))).toMatchObject({ incomplete: 1 });
   expect(renderTerminal(report, { colour: false, width: 200 })).toMatch(/It uses `net.id`.*Incomplete plan/s);
+  expect(renderTerminal(report, { colour: false, width: 200 }).match(/net\.id/g)).toHaveLength(1);
+  expect(report.review).toEqual({ refusals: ['An approval cannot cover what is not known yet.'] });
 });
 
 test('a tool that cannot take new outputs says that it saw today’s', async () => {

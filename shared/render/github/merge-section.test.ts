@@ -3,6 +3,7 @@ import { changeOf, lineOf, reportOf } from '../../../test/support/reports/report
 import { anyReader } from '../../advice/reader.ts';
 import type { ShownChange, ShownField } from '../../model/op/resource.ts';
 import type { LineReport, RunReport } from '../../model/run/report.ts';
+import { decisionTexts } from '../text/approval/approval-text.ts';
 import { publicReport } from '../text/public-report.ts';
 import { renderComment } from './comment.ts';
 import { byUrgency, mergeOverview } from './merge-overview.ts';
@@ -44,6 +45,30 @@ it.each<[string, RunReport]>([
   expect(textOf(report).split('\n')[0]).toBe(
     `### ${glyph} Lockkeeper, \`production\` after merge: ${title.join(' ')}.`,
   );
+});
+
+it('keeps the code spans of a refusal', () => {
+  const refusals = ['Line a is planned only after the merge: it calls `example.test`.'];
+  expect(textOf(previewOf([changed], { review: { refusals } }))).toContain(refusals[0]);
+});
+
+it('says once in CI how to read the complete diff', () => {
+  const reader = { mode: 'postgres', channel: 'job', hasReviewRole: true, environment: 'production' } as const;
+  const report = previewOf([changed, root('app', [update('aws_instance.web', 'ami')])]);
+  expect(renderMergeSection({ ...report, reader }, 60_000).text.match(/To read the complete diff.*/g)).toEqual([
+    'To read the complete diff, run `lockkeeper plan --env production` on this branch, in a clone that has the review role’s secret.',
+  ]);
+});
+
+it('lists a decision once, however many stages it covered', () => {
+  const from = { run: 'preview', digest: 'c'.repeat(64), pullRequest: 3 };
+  const at = '2026-03-01T00:00:00Z';
+  const decisions = [{ verdict: 'approve', person: 'robin', verification: 'verified', at, from }] as const;
+  const stop = { step: 'db', cause: 'state', waited: true, replanned: 'b'.repeat(64), differs: true } as const;
+  const stops = [1, 2].map((round) => ({ ...stop, round, approved: String(round).repeat(64), decisions }));
+  expect(decisionTexts({ stops, decisions, approvalRequest: request })).toEqual([
+    expect.stringContaining('robin approved plan cccccccccccc on pull request #3'),
+  ]);
 });
 
 it('names every changed attribute, with deletions first, then the way to approve and the commit', () => {

@@ -1,3 +1,5 @@
+import { lacksStoredRun } from '../../advice/offers.ts';
+import type { Reader } from '../../advice/reader.ts';
 import { type Advice, adviceFrom, type Step } from '../../errors/advice.ts';
 import { defaultToolOf } from '../../iac/stack-tools.ts';
 import type { ShownChange } from '../../model/op/resource.ts';
@@ -17,12 +19,17 @@ const maxCommands = 3;
 export const onlyHandsOver = ({ forgets, movesTo }: RunReport): boolean => forgets === true || movesTo !== undefined;
 
 /** How to see the values of a stack's changes. Empty where no stack changes. A run that needs no approval has no digest: its diff is part of the tool's output. */
-export function valuesHint(report: RunReport, digest: string | undefined = report.approvalRequest?.digest): Advice {
+export function valuesHint(
+  report: RunReport & { readonly reader?: Reader | undefined },
+  digest: string | undefined = report.approvalRequest?.digest,
+): Advice {
   const lines = report.lines.filter((line) => isToolLine(line) && line.changes.length > 0);
   if (lines.length === 0 || onlyHandsOver(report)) return [];
   const text = lines.some(({ changes }) => changes.some(hidesValues))
     ? 'Some values are not shown. To show them, list them under `drift.show` in lockkeeper.yaml.'
     : undefined;
+  if (report.reader && lacksStoredRun(report.reader))
+    return adviceFrom(text, { verb: 'output', run: report.run, to: 'read the complete diff' });
   const steps: Step[] =
     digest === undefined
       ? lines

@@ -39,7 +39,9 @@ const importance = 'important';
 export function requestSections(report: ReadReport, markup: Markup): Section[] {
   const { overwrites = [], status, review, approvalRequest } = report;
   const { message, prose } = markup;
-  const [state = '', ...reasons] = reviewTexts(report).map((text) => prose(text));
+  // Refusals are Lockkeeper's own sentences. The other texts can quote users.
+  const escaped = review && 'refusals' in review ? message : prose;
+  const [state = '', ...reasons] = reviewTexts(report).map((text) => escaped(text));
   const request = status === 'awaiting' ? approvalRequest : undefined;
   return [
     listSection({ name: 'review', importance, noun: 'note on the approval' }, review ? [state, ...reasons] : []),

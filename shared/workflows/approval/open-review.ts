@@ -22,7 +22,6 @@ import { recordPlanDiffs } from '../../store/runs/lines/plan-diffs.ts';
 import { queueStep } from '../../store/runs/phase.ts';
 import { readCurrentReport, storeReport } from '../../store/runs/reports.ts';
 import { saveRunOrRetry } from '../../store/runs/run-store.ts';
-import { listed } from '../../text/quoted.ts';
 
 interface Reviewed {
   readonly run: Run;
@@ -85,6 +84,8 @@ const notOnCheckText = 'Only the preview on the pull request’s “after merge�
 const noChannelText = 'approval_channels allows none of check, comment and aws.';
 const secretsText =
   'Move lines with secrets to a plan of their own, or map a secret to itself in read_secrets if everyone who can push may read it.';
+/** The report names the lines and outputs in a section of its own. */
+const unknownText = 'An approval cannot cover what is not known yet.';
 const noPullRequestText = 'Its commit is no longer the head of an open pull request into the default branch.';
 
 /** Of several pull requests with the same head, the oldest. */
@@ -100,7 +101,7 @@ function findGaps(report: RunReport, lines: readonly RunLine[]): string[] {
   const denials = (report.ruling?.denials ?? []).map(({ message }) => message);
   const lacksSecrets = lines.some(({ spec }) => spec.deferred !== undefined && secretsIn(spec.params).length > 0);
   const gaps = [...denials, ...lines.flatMap((line) => gapOf(line) ?? []), ...(lacksSecrets ? [secretsText] : [])];
-  return gaps.length === 0 && report.status !== 'complete' ? ['The plan failed.'] : gaps;
+  return gaps.length === 0 && report.status !== 'complete' ? ['The plan failed.'] : [...new Set(gaps)];
 }
 
 function gapOf({ spec, result }: RunLine): string | undefined {
@@ -109,8 +110,7 @@ function gapOf({ spec, result }: RunLine): string | undefined {
   if (deferred !== undefined) return `Line ${id} is planned only after the merge: ${deferred}.`;
   if (!result || result.problem || result.status === 'skipped') return `Line ${id} could not be planned.`;
   if (stack && result.status === 'pending') return `Line ${id} can be planned only once its dependencies are applied.`;
-  const unknown = stack && result.upstream?.unknown;
-  if (unknown) return `Line ${id} uses outputs that are not known yet: ${listed(unknown)}.`;
+  if (stack && result.upstream?.unknown) return unknownText;
   if (stack?.inexact && !isSkippedStack(result))
     return `Line ${id} was planned without the real value of ${stack.inexact.join(', ')}.`;
   return undefined;

@@ -98,7 +98,7 @@ describe.skipIf(isMissing).each(['terraform', 'tofu'])('a merge preview with %s'
     expect(unknown.conclusion).toBe('neutral');
     expect(unknown.report).toMatchObject({
       incomplete: ['app'],
-      review: { refusals: [expect.stringContaining('net.id')] },
+      review: { refusals: ['An approval cannot cover what is not known yet.'] },
     });
     expect(lineOf(unknown.report, 'app').upstream).toEqual({ changed: ['net'], unknown: ['net.id'] });
     expect(inputsOf(unknown.report, 'app')).toMatchObject({ 'terraform_data.a': 'two' });

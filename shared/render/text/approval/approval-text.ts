@@ -201,7 +201,8 @@ export function decisionTexts(
     Partial<Pick<RunReport, 'status'>>,
 ): string[] {
   const { decisions = [], approvalRequest, dashboardRequest, stops = [] } = report;
-  const all = [
+  // Each stage that an approval covers has a copy of it.
+  const all = new Set([
     ...stops.flatMap((stop) => [
       ...allowedTexts({ ...stop, digest: stop.approved }),
       ...(stop.decisions ?? []).map((decision) => decisionText(decision, { digest: stop.approved })),
@@ -209,8 +210,8 @@ export function decisionTexts(
     ...(approvalRequest ? allowedTexts(approvalRequest) : []),
     ...decisions.map((decision) => decisionText(decision, approvalRequest)),
     ...hotfixTexts(report),
-  ];
-  if (!dashboardRequest) return all;
+  ]);
+  if (!dashboardRequest) return [...all];
   const box = dashboardRequest.box === 'repair' ? 'Repair' : 'Apply';
   const requested = `${dashboardRequest.by} requested ${box} (${shortDigest(dashboardRequest.digest)}) on the dashboard at ${formatUtc(dashboardRequest.at)}`;
   return [requested, ...all];
