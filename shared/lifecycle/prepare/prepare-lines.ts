@@ -61,12 +61,14 @@ import { carryFailures } from './carry-failures.ts';
 import { describeRelease } from './describe-release.ts';
 import { deferredForKeys } from './keyless-lines.ts';
 import { withVerification } from './order-verification.ts';
+import { deferredForSecrets, withInexactInputs } from './own-secrets.ts';
 import { withPreflight } from './preflight.ts';
 import { withRunSource } from './run-source.ts';
 import { signingRoles } from './signing-roles.ts';
 import {
   type CredentialUser,
   credentialVariables,
+  storeOwnSecrets,
   storeReadCredentials,
   storeRunSecrets,
   storeScanSecrets,
@@ -99,9 +101,14 @@ export async function prepareLines(
     ...deferredLines(ports, run, loaded),
     ...deferredForHosts(ports, run, loaded),
   ]);
-  const inspected = loaded.lines.filter(({ id }) => !deferred.has(id));
+  const allowed = loaded.lines.filter(({ id }) => !deferred.has(id));
   const others = lease ? entries : rehearsalAccounts({ ports, run, loaded });
-  const secrets = await secretsFor(ports, run, inspected, loaded.policy, others);
+  const tools = policySecretsFor(ports, loaded.policy, run, allowed);
+  const isOwnReview = ports.keyless && !traitsOf(run).hasReadOnlyAccess;
+  const own = isOwnReview ? await storeOwnSecrets(ports, run, allowed, others, loaded.policy, tools) : undefined;
+  const secrets = own?.set ?? (await secretsFor(ports, run, allowed, loaded.policy, others, tools));
+  for (const [id, why] of own ? deferredForSecrets(ports, run, allowed, loaded.policy, own) : []) deferred.set(id, why);
+  const inspected = allowed.filter(({ id }) => !deferred.has(id));
   const leak = secretInSelection(ports, run) ?? stateInSecrets(ports, run, secrets);
   if (leak) {
     await closeEarly(ports, run, 'failed', leak);
@@ -162,11 +169,12 @@ export async function prepareLines(
   };
   const withBuilds = lease ? withRedeploys(ports, run, checked) : checked;
   const configured = await throughKinds(withBuilds, (kind, given) => kind.configure(context, given));
+  const marked = own ? configured.map((line) => withInexactInputs(line, run, loaded.policy, own)) : configured;
   const {
     lines: sourced,
     archive,
     ...sources
-  } = await withRunSource(context, configured, lease ? 'apply' : 'plan', update.settings);
+  } = await withRunSource(context, marked, lease ? 'apply' : 'plan', update.settings);
   const all = await throughKinds(sourced, (kind, given) => kind.checkHistory(context, given, archive));
   const rollback = loaded.rollback && { rollback: loaded.rollback };
   const coverage = await coverageOf(ports, run, loaded);
@@ -222,8 +230,8 @@ function secretsFor(
   lines: readonly ActiveLine[],
   policy: Policy,
   others: readonly CredentialUser[],
+  tools: readonly string[],
 ): Promise<SecretSet> {
-  const tools = policySecretsFor(ports, policy, run, lines);
   if (traitsOf(run).hasReadOnlyAccess) return storeReadCredentials(ports, run, lines, policy, tools);
   return isScan(run.request.intent)
     ? storeScanSecrets(ports, run, lines, policy, tools)

@@ -66,13 +66,27 @@ export async function storeReadCredentials(
   policy: Policy,
   tools: readonly string[],
 ): Promise<SecretSet> {
+  const addresses = [...lines.flatMap((line) => line.secrets), ...tools];
+  const set = await resolveReadOnly(ports, run, policy, addresses, credentialVariables(ports, lines));
+  await store(ports, run, set);
+  return set;
+}
+
+/** The stand-ins that policy names for these secrets and credentials, under the real ones' names. */
+async function resolveReadOnly(
+  ports: Ports,
+  run: Run,
+  policy: Policy,
+  references: readonly string[],
+  variables: readonly string[],
+): Promise<SecretSet> {
   const { readCredentials, readSecrets = {} } = environmentPolicy(policy, run.environment);
-  const standIns = [...lines.flatMap((line) => line.secrets), ...tools].flatMap((address) => {
+  const standIns = references.flatMap((address) => {
     // mutation-point: merge-preview.stand-in
     const standIn = readSecrets[address];
     return standIn === undefined ? [] : [{ address, standIn }];
   });
-  const used = credentialVariables(ports, lines).flatMap((variable) => {
+  const used = variables.flatMap((variable) => {
     const name = Object.hasOwn(readCredentials, variable) ? readCredentials[variable] : undefined;
     return name === undefined ? [] : [{ variable, name }];
   });
@@ -86,13 +100,40 @@ export async function storeReadCredentials(
   const given = used.flatMap(({ variable, name }) =>
     credentials[name] === undefined ? [] : [[variable, credentials[name]]],
   );
-  const set: SecretSet = {
+  return {
     references: byAddress(read.references),
     failures: byAddress(read.failures, 'its stand-in in `read_secrets` cannot be read: '),
     credentials: Object.fromEntries(given),
   };
+}
+
+export interface OwnSecrets {
+  readonly set: SecretSet;
+  /** The addresses that have their stand-in's value. */
+  readonly replaced: readonly string[];
+}
+
+/** For a user's plan with the review role: their own secrets and credentials, and the read-only ones where they have none. */
+export async function storeOwnSecrets(
+  ports: Ports,
+  run: Run,
+  lines: readonly ActiveLine[],
+  others: readonly CredentialUser[],
+  policy: Policy,
+  tools: readonly string[],
+): Promise<OwnSecrets> {
+  const addresses = [...lines.flatMap((line) => line.secrets), ...tools];
+  const variables = credentialVariables(ports, [...lines, ...others]);
+  const own = await resolveFor(ports, run, addresses, variables);
+  const unset = variables.filter((variable) => own.credentials[variable] === undefined);
+  const read = await resolveReadOnly(ports, run, policy, Object.keys(own.failures), unset);
+  const set: SecretSet = {
+    references: { ...own.references, ...read.references },
+    failures: Object.fromEntries(Object.entries(own.failures).filter(([address]) => !(address in read.references))),
+    credentials: { ...own.credentials, ...read.credentials },
+  };
   await store(ports, run, set);
-  return set;
+  return { set, replaced: Object.keys(read.references) };
 }
 
 /** For a scan: the lines' secrets, needed to compare live values, and read-only credentials where policy names them. */
