@@ -5,7 +5,7 @@ import { say, spellProblem } from '../../../shared/advice/sentences.ts';
 import { codes } from '../../../shared/errors/codes.ts';
 import type { Problem } from '../../../shared/errors/error.ts';
 import { definedFields } from '../../../shared/json/defined-fields.ts';
-import { keylessReasons } from '../../../shared/model/run/keyless.ts';
+import { isKeylessReason } from '../../../shared/model/run/keyless.ts';
 import type { RunReport } from '../../../shared/model/run/report.ts';
 import { privateHostDeferral } from '../../../shared/policy/authorize/private-hosts.ts';
 import { renderTerminal } from '../../../shared/render/terminal/terminal.ts';
@@ -67,7 +67,7 @@ function documentOf(report: RunReport, facts: PlanFacts | undefined): CommandRes
           ...(report.rollback && { dryRun: true, rollback: report.rollback }),
           ...facts,
           lines,
-          ...definedFields({ incomplete: report.incomplete, ruling, draftRuling }),
+          ...definedFields({ incomplete: report.incomplete, earlierMerges: report.earlierMerges, ruling, draftRuling }),
         }
       : { receipt: report };
   return {
@@ -92,13 +92,11 @@ function noLinesHint({ kind, status, lines, plan, environment }: RunReport, { co
   return wrapLines(`To release something here, add a line with ${where} to ${plain(plan.path)}.\n`, columns);
 }
 
-const despitePolicy: readonly (string | undefined)[] = [privateHostDeferral, ...Object.values(keylessReasons)];
+const isDespitePolicy = (reason = ''): boolean => reason === privateHostDeferral || isKeylessReason(reason);
 
 /** A merge preview leaves out the lines for which the policy gives it no access. */
 const deferredHint = ({ lines }: RunReport): string =>
-  lines.some(
-    ({ waitingFor, notes }) => waitingFor === 'the merge' && !despitePolicy.includes(notes?.['planned after merge']),
-  )
+  lines.some(({ waitingFor, notes }) => waitingFor === 'the merge' && !isDespitePolicy(notes?.['planned after merge']))
     ? 'To plan more before the merge, set `plan_on_pull_request`, `read_credentials` or `read_secrets` in lockkeeper.yaml on the default branch.\n'
     : '';
 

@@ -19,6 +19,7 @@ import type { SchemaRecord } from '../schema/difference.ts';
 import type { SchemaForecast } from '../schema/forecast.ts';
 import type { SchemaHistory } from '../schema/history.ts';
 import type { CommitSummaries } from './commit-summary.ts';
+import type { EarlierMerges } from './earlier-merges.ts';
 import type { PreviewState } from './preview-state.ts';
 import type { RunKind } from './purpose/purpose.ts';
 import { type ReportedRollback, stayNote } from './purpose/rollback.ts';
@@ -282,6 +283,8 @@ export interface RunReport {
   readonly lines: readonly LineReport[];
   /** Previews only: the lines whose plans may change once their upstream stacks are applied. */
   readonly incomplete?: readonly string[];
+  /** Plans of unmerged code only, unless every line is unchanged. */
+  readonly earlierMerges?: EarlierMerges;
   readonly drift: readonly DriftItem[];
   /** Only in a plan that can be approved: the outside edits that it undoes. */
   readonly overwrites?: readonly Overwrite[];

@@ -82,6 +82,7 @@ const parts: { readonly [Part in keyof RunParts]: Fields<Omit<RunParts[Part], 'p
     onFailure: text,
     sources: z.record(text, z.object({})),
     predecessor: text,
+    earlierMerges: z.object({ branch: text, released: text.optional() }),
     previewState: z.object({ state: text }),
     merged: text,
     promotion: z.object({}),

@@ -6,6 +6,7 @@ import type { WindowsByEnvironment } from '../config/release-window.ts';
 import type { EncryptedArtifact } from '../iac/encrypted-artifact.ts';
 import type { RunPromotion } from '../promotion/promotion.ts';
 import type { CommitSummaries, CommitSummary } from './commit-summary.ts';
+import type { EarlierMerges } from './earlier-merges.ts';
 import type { PreviewState } from './preview-state.ts';
 import type { StayingLine } from './purpose/rollback.ts';
 import type { Coverage } from './purpose/selection.ts';
@@ -46,6 +47,8 @@ export interface RunSettings {
   readonly sources?: Readonly<Record<string, CommitSource>>;
   /** Plans only: the scope whose ledger entries an apply would take over. */
   readonly predecessor?: string;
+  /** Plans of unmerged code only. */
+  readonly earlierMerges?: EarlierMerges;
   /** Destroys only: the pull request was merged, or may have been. Set if a resource is to outlive a merge. */
   readonly merged?: 'yes' | 'unknown';
   /** Only if the policy limits the pull request's preview. */

@@ -92,10 +92,21 @@ function footer({ commit, run, lines }: ReadReport): string {
 }
 
 /** Lower ranks get space first. */
-const ranks = { errors: 0, destroys: 1, gaps: 2, decision: 3, counts: 4, notes: 5, changes: 6, hints: 7 } as const;
+const ranks = {
+  context: -1,
+  errors: 0,
+  destroys: 1,
+  gaps: 2,
+  decision: 3,
+  counts: 4,
+  notes: 5,
+  changes: 6,
+  hints: 7,
+} as const;
 
 /** The sections of the view that have a place of their own. Any other important one stands above the changes. */
 const places: { readonly [Name in SectionName]?: keyof typeof ranks | 'none' } = {
+  'earlier-merges': 'context',
   problems: 'errors',
   losses: 'destroys',
   incomplete: 'gaps',
@@ -126,6 +137,7 @@ function blocksOf(report: ReadReport): Block[] {
   const lines = lineBlocks(report);
   const bySize = lines.toSorted((one, other) => one.items.length - other.items.length);
   return [
+    ...sectionsAt('context'),
     ...sectionsAt('errors'),
     ...sectionsAt('destroys'),
     { ...destructiveBlock(report), rank: ranks.destroys, share: 0.7 },

@@ -52,6 +52,7 @@ interface TerminalOptions {
 /** A terminal's reader sees the end, so the lines come early and the request last. Other sections keep their order in between. */
 const places: { readonly [Name in SectionName]?: number } = {
   release: -3,
+  'earlier-merges': -3,
   promotion: -3,
   previews: -3,
   lines: -2,

@@ -258,6 +258,7 @@ const report = z.looseObject({
   previewState: previewState.and(z.looseObject({ planError: problem.optional() })).optional(),
   onFailure: text.optional(),
   lines: z.array(line),
+  earlierMerges: z.looseObject({ branch: text, released: text.optional() }).optional(),
   drift: z.array(drifted),
   overwrites: z
     .array(z.looseObject({ line: text, label: text, paths: texts, scannedAt: timestamp.optional() }))

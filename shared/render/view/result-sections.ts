@@ -4,6 +4,7 @@ import { readerOfRunProblem } from '../../advice/report.ts';
 import { type Advice, adviceFrom } from '../../errors/advice.ts';
 import { everyProblem } from '../../errors/details.ts';
 import type { DriftItem } from '../../model/ledger/drift.ts';
+import type { EarlierMerges } from '../../model/run/earlier-merges.ts';
 import { isWithheld } from '../../model/run/preview-state.ts';
 import { isRemoval } from '../../model/run/purpose/purpose.ts';
 import { clusterNotes, isIncompleteLine, type ManualTodo, setupNote } from '../../model/run/report.ts';
@@ -32,7 +33,17 @@ const adviceItem = (advice: Advice): Item => ({ text: '', advice });
 
 /** Comes first, so that nobody takes a rollback or a partial release for a whole one. A verification's selection is not a user's. */
 export function contextSections(report: ReadReport, { name, message, prose }: Markup): Section[] {
-  const { previews = [], previewState, promotion, selection, reader, commit, commits, rollback } = report;
+  const {
+    previews = [],
+    previewState,
+    promotion,
+    selection,
+    reader,
+    commit,
+    commits,
+    rollback,
+    earlierMerges,
+  } = report;
   const state = previewState ? previewText(previewState, reader) : '';
   return [
     listSection({ name: 'release', importance, noun: 'note on the release' }, [
@@ -41,6 +52,10 @@ export function contextSections(report: ReadReport, { name, message, prose }: Ma
       ...(promotion?.verifies === undefined ? selectionTexts(selection, name) : []),
       ...originTexts(report, name),
     ]),
+    listSection(
+      { name: 'earlier-merges', importance, noun: 'note on earlier merges' },
+      earlierMerges ? [earlierMergesText(earlierMerges, report.environment, name)] : [],
+    ),
     listSection(
       { name: 'promotion', importance, noun: 'note on the promotion' },
       promotionStatusTexts(report, name, message),
@@ -56,6 +71,16 @@ export function contextSections(report: ReadReport, { name, message, prose }: Ma
       state === '' ? [] : [message(state)],
     ),
   ];
+}
+
+function earlierMergesText(
+  { branch, released, isUnconfirmed }: EarlierMerges,
+  environment: string,
+  name: Markup['name'],
+): string {
+  const lead = `${name(branch)} has commits that are not released to ${name(environment)} yet, and this plan includes any changes that they make.`;
+  if (released === undefined) return `${lead} Nothing of this plan is released there.`;
+  return `${lead} The ${isUnconfirmed ? 'newest commit applied there' : 'released commit'} is ${name(released.slice(0, 7))}.`;
 }
 
 export function resultSections(report: ReadReport, markup: Markup): Section[] {

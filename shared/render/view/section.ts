@@ -86,6 +86,7 @@ export type SectionOf<Kind extends Section['kind']> = Extract<Section, { readonl
 
 export type SectionName =
   | 'release'
+  | 'earlier-merges'
   | 'promotion'
   | 'previews'
   | 'preview-state'

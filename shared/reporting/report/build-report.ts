@@ -250,6 +250,8 @@ export function buildReport(run: Run, input: ReportInput): RunReport {
       .map((line) => (line.problem ? { ...line, problem: withOtherScope(run, line.problem) } : line))
       .map((line) => (endedUnsuccessfully(input.status) ? withoutConfirm(line) : line)),
     ...(incomplete.length > 0 && { incomplete }),
+    ...(results.some(({ status }) => status !== 'unchanged') &&
+      definedFields({ earlierMerges: run.settings.earlierMerges })),
     drift: [...mergeLineDrift(input.lines.map((line, at) => driftOf(line, results[at]))), ...(input.drift ?? [])],
     ...overwriteFields(run, input),
     warnings: collectWarnings(run, merged, head),

@@ -34,6 +34,7 @@ import { scopeKey } from '../../table/keys.ts';
 import { quoted } from '../../text/quoted.ts';
 import { promotionWarnings } from '../promotion/gate.ts';
 import { verifyProblems } from '../promotion/verify-lines.ts';
+import { findEarlierMerges } from './earlier-merges.ts';
 import { approvalSettings } from './plan-for-approval.ts';
 
 /** A plan takes no lease. An outdated commit is planned with a warning. */
@@ -49,6 +50,13 @@ export async function preparePlan(base: Ports, run: Run): Promise<void> {
     ? staleWarnings(ports, run)
     : branchPlanNotes(ports, run, fromBranch, ports !== files));
   const predecessor = (await predecessorOf(ports, run)) ?? (await sourceOfMoves(ports, run, loaded));
+  const isBeforeMerge =
+    fromBranch === undefined ? traitsOf(run).hasReadOnlyAccess : fromBranch !== run.repository.defaultBranch;
+  // A scope that takes over another's resources has no release of its own to compare with.
+  const earlierMerges =
+    isBeforeMerge && !predecessor
+      ? await findEarlierMerges(files, run, loaded.policy, fromBranch === undefined || ports !== files)
+      : undefined;
   // Show the approvals that an apply would require.
   const protects = protectedEnvironments(ports, run, loaded);
   const windows = windowsOf(loaded.policy, [run.environment, ...protects]);
@@ -72,6 +80,7 @@ export async function preparePlan(base: Ports, run: Run): Promise<void> {
     ],
     settings: {
       ...before,
+      ...definedFields({ earlierMerges }),
       ...protection,
       ...review,
       ...rules.settings,

@@ -329,6 +329,34 @@ describe('a plan with the review role', () => {
     expect(printed(result)).not.toContain('CANARY');
   });
 
+  test('a laptop plans with a stand-in, and is told of a merge that is not released', async () => {
+    const self = await start(roots);
+    const released = execFileSync('git', ['-C', self.clone(), 'rev-parse', '--short=7', 'HEAD']).toString().trim();
+    self.push('main', {
+      'lockkeeper.yaml': `${policy}    read_secrets: { 'env://DB_PASSWORD': 'env://READ_PASSWORD' }\n`,
+      ...self.terraformRoot('app', `${app('large')}\nvariable "password" { sensitive = true }`),
+      'release.plan.yaml': planOf(netLine, {
+        ...appLine,
+        variables: { cidr: { from: 'net.cidr' }, password: { secret: 'env://DB_PASSWORD' } },
+      }),
+    });
+    const folder = join(self.root, 'laptop');
+    execFileSync('git', ['clone', '--quiet', '--branch=main', `file://${join(self.root, 'shop')}`, folder]);
+    execFileSync('git', ['-C', folder, 'remote', 'set-head', 'origin', 'main']);
+    execFileSync('git', ['-C', folder, 'switch', '--quiet', '--create', 'readme']);
+    const atHome = { CI: undefined, LOCKKEEPER_CTX_BRANCH: undefined, LOCKKEEPER_CTX_PR: undefined };
+    const laptop = async (variables: object): Promise<[number, string]> => {
+      const result = await self.review(planProduction, { folder, variables: { ...atHome, ...variables } });
+      return [result.exit, result.text(screen).replaceAll(/\s+/g, ' ')];
+    };
+
+    expect(await laptop({})).toEqual([0, expect.stringContaining('Set DB_PASSWORD or its stand-in READ_PASSWORD')]);
+    const [exit, text] = await laptop({ READ_PASSWORD: 'CANARY-stand-in' });
+    expect([exit, text]).toEqual([0, expect.stringContaining('large in 10.0.0.0/16')]);
+    expect(text).toContain(`The newest commit applied there is ${released}.`);
+    expect(text).not.toContain('CANARY');
+  });
+
   test('a laptop reads the tool’s error and the complete diff, and advice without the secret names it', async () => {
     const self = await start(roots);
     self.push('feature', {});
