@@ -4,6 +4,7 @@ import type { ToolWork } from '../../../shared/model/iac/tool-work.ts';
 import { maskedTail } from '../../../shared/redact/masked-tail.ts';
 import { createPieceFinder } from '../../../shared/redact/pieces.ts';
 import { redactSpans } from '../../../shared/redact/redactor.ts';
+import { createFileWords } from './file-words.ts';
 import { createResourceCount, type ResourceCount } from './resource-count.ts';
 
 /** Collects a job's tool output, which is stored encrypted for authorized users to read. */
@@ -12,6 +13,8 @@ export interface ToolLog {
   append(text: string): void;
   /** Masks this value everywhere, including in text appended earlier. */
   addSecret(value: unknown): void;
+  /** Masks the words of these secret files in `maskValue` and `text`. `mask` leaves them, because it is also for our own sentences. */
+  addSecretFiles(files: Iterable<string>): void;
   /** See `Masking.publish`. */
   addNames(names: Iterable<string>): void;
   /** Returns the collected output with secrets masked. */
@@ -31,6 +34,7 @@ const maxCharacters = 256 * 1024;
 /** Creates a log that masks the job's secret variables and `work.mask`, which includes environment secrets. */
 export function createToolLog(work: Pick<ToolWork, 'mask' | 'variables' | 'secretVariables'>): ToolLog {
   const masking = createMasking();
+  const words = createFileWords();
   for (const text of work.mask) masking.mark(text);
   for (const name of work.secretVariables) masking.mark(work.variables[name]);
   const [head, tail]: [string[], string[]] = [[], []];
@@ -63,16 +67,21 @@ export function createToolLog(work: Pick<ToolWork, 'mask' | 'variables' | 'secre
   function maskValue(text: string): string {
     piecesIn ??= createPieceFinder(stringsIn([work.mask, work.secretVariables.map((name) => work.variables[name])]));
     const masked = masking.maskText(text);
-    return redactSpans(masked, piecesIn(masked));
+    return words.mask(redactSpans(masked, piecesIn(masked)));
   }
 
   const maskedText = (): string =>
-    masking.maskOutput([...head, ...(omitted === 0 ? [] : [`… ${omitted} more …`]), ...tail].join('\n'));
+    words.mask(masking.maskOutput([...head, ...(omitted === 0 ? [] : [`… ${omitted} more …`]), ...tail].join('\n')));
 
   return {
     append,
     addSecret: (value) => masking.mark(value),
-    addNames: (names) => masking.publish(names),
+    addSecretFiles: words.add,
+    addNames(names) {
+      const all = [...names];
+      masking.publish(all);
+      words.publish(all);
+    },
     text: maskedText,
     mask: (text) => masking.maskText(text),
     maskValue,

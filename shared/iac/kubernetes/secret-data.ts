@@ -26,19 +26,33 @@ export function withEncodedData(object: KubeObject): KubeObject {
   return { ...withoutKeys(object, 'stringData'), ...refOf(object), metadata: object.metadata, data };
 }
 
-/** The values that a Secret holds, and held at its last client-side apply. Masking derives their encodings. */
-export function secretValues(object: KubeObject): Json[] {
+/** The values that a Secret holds, and held at its last client-side apply. */
+function heldValues(object: KubeObject): Json[] {
   // A revision is compressed and never printed, and a few would use up the budget for masking.
   if (!isSecret(object) || object.type === revisionType) return [];
   const earlier = tryParseJson(object.metadata.annotations?.[lastApplied] ?? '') as Json | undefined;
-  const values = [object, earlier].flatMap((one) => [
+  return [object, earlier].flatMap((one) => [
     ...Object.values(mapAt(one, 'stringData')),
     ...Object.values(mapAt(one, 'data')).map(decoded),
   ]);
-  // A chart often passes the password of a configuration file to a container too. Masking finds the parts of JSON itself.
-  const files = values.filter((one): one is string => typeof one === 'string' && !parseEmbeddedJson(one));
-  return [...values, ...files.flatMap(credentialsInFile).map(([name, part]) => ({ [name]: part }))];
 }
+
+/** Masking finds the parts of JSON itself. */
+const isText = (value: Json): value is string => typeof value === 'string' && !parseEmbeddedJson(value);
+
+/** A Secret's values and the credentials in them. Masking derives their encodings. */
+export function secretValues(object: KubeObject): Json[] {
+  const values = heldValues(object);
+  // A chart often passes the password of a configuration file to a container too.
+  const credentials = values.filter(isText).flatMap(credentialsInFile);
+  return [...values, ...credentials.map(([name, part]) => ({ [name]: part }))];
+}
+
+/** A Secret's values in which any word can be a password. A URL says where its password is, and errors must name its host. */
+export const secretFiles = (object: KubeObject): string[] =>
+  heldValues(object)
+    .filter(isText)
+    .filter((text) => !/^[a-z][\w+.:-]*:\/\/\S*\s*$/i.test(text));
 
 /**
  * What identifies an object and its parts: kind, field names, names, images and numbers. Arguments, the values of
@@ -56,7 +70,9 @@ export function publicNames(object: KubeObject): string[] {
         visit(member, isNamed && !freeText.has(key));
       }
   }
-  if (!isSecret(object)) visit(object, true);
+  if (isSecret(object))
+    return [...names, ...['data', 'stringData'].flatMap((field) => [field, ...Object.keys(mapAt(object, field))])];
+  visit(object, true);
   return [...names];
 }
 

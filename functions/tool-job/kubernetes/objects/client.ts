@@ -1,6 +1,6 @@
 import { type Kinds, locateObjects, parseKinds } from '../../../../shared/iac/kubernetes/kinds.ts';
 import { type KubeObject, listAt } from '../../../../shared/iac/kubernetes/object.ts';
-import { publicNames, secretValues } from '../../../../shared/iac/kubernetes/secret-data.ts';
+import { publicNames, secretFiles, secretValues } from '../../../../shared/iac/kubernetes/secret-data.ts';
 import { connectionProblem } from '../../../../shared/iac/kubernetes/server-errors.ts';
 import { parseJson } from '../../../../shared/json/parse-json.ts';
 import type { ToolFailureCause } from '../../../../shared/model/iac/tool-work.ts';
@@ -82,6 +82,7 @@ export function createKubectl(
       const all = [...objects];
       log.addNames(all.flatMap(publicNames));
       log.addSecret(all.map(secretValues));
+      log.addSecretFiles(all.flatMap(secretFiles));
     },
     direct,
     log,

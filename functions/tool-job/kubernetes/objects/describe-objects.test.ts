@@ -108,6 +108,56 @@ describe('the description of a plan', () => {
     for (const value of copies) expect(text).not.toContain(value.slice(-20, -8));
   });
 
+  it.each<[string, (password: string) => string]>([
+    ['redis.conf', (password) => `port 6379\nloglevel notice\nrequirepass ${password}\n`],
+    ['.pgpass', (password) => `postgres:5432:shop:shop:${password}`],
+    ['netrc', (password) => `machine postgres password ${password} login ci\n`],
+    ['userlist.txt', (password) => `"postgres" "${password}"\n`],
+    ['users.yaml', (password) => `# The normal users\nmode: postgres\nada: ${password}\n`],
+    ['users.xml', (password) => `<users>\n<ada>${password}</ada>\n</users>`],
+  ])('has no copy of a word in %s, old or new, other than a name', (key, file) => {
+    for (const [before, after] of [
+      ['winter', 'spring'],
+      ['winter-p@ss/24', 'spring-p@ss/25'],
+    ] as const) {
+      const secret = (password: string): KubeObject =>
+        object('Secret', 'file', { stringData: { [key]: file(password) } });
+      const pod = (name: string, password: string): KubeObject => {
+        const encoded = Object.values(encodings).map((encode) => encode(password));
+        const args = [password, `redis-cli -a ${password} ping`, `-p${password}`, ...encoded];
+        const containers = [{ image: 'postgres:17', args, env: [{ name: 'A', value: 'normal mode, import' }] }];
+        return object('Pod', name, { spec: { replicas: 2, containers } });
+      };
+
+      const plan = described([
+        { desired: secret(after), previous: secret(before), live: secret(before) },
+        ...everyChange(pod, before, after),
+      ]);
+
+      for (const shown of [
+        '"postgres:17"',
+        'replicas = 2',
+        '"normal mode, import"',
+        '"redis-cli -a [REDACTED] ping"',
+        key,
+      ])
+        expect(plan.diff).toContain(shown);
+      const text = JSON.stringify(plan);
+      expect(text).not.toMatch(/winter|spring|p@ss/);
+      for (const encode of Object.values(encodings)) expect(text).not.toContain(encode(after));
+    }
+  });
+
+  it('masks the words of a Secret’s file in the tool’s output, but not in our own sentences', () => {
+    const log = createToolLog({ mask: [], variables: {}, secretVariables: [] });
+    log.append('redis: probe "redis-cli -a winter" failed.');
+    log.addSecretFiles(['user redis\nrequirepass winter\n']);
+    log.addNames(['redis:7']);
+
+    expect(log.text()).toBe('redis: probe "redis-cli -a [REDACTED]" failed.');
+    expect(log.mask('Ask the user.')).toBe('Ask the user.');
+  });
+
   it('leaves out the last client-side apply, which may hold secrets that nobody remembers', () => {
     const live = object('ConfigMap', 'a', { data: { a: 'b' } }, { annotations: { [lastApplied]: 'forgotten' } });
     expect(JSON.stringify(described([{ live }]))).not.toContain('forgotten');

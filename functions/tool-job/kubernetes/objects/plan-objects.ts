@@ -21,7 +21,12 @@ import {
 import { findingOf, runtimeFindings } from '../../../../shared/iac/kubernetes/object-drift.ts';
 import { endOfExpired } from '../../../../shared/iac/kubernetes/rollout/expired-job.ts';
 import { expires } from '../../../../shared/iac/kubernetes/rollout/readiness.ts';
-import { publicNames, secretValues, throughBase64 } from '../../../../shared/iac/kubernetes/secret-data.ts';
+import {
+  publicNames,
+  secretFiles,
+  secretValues,
+  throughBase64,
+} from '../../../../shared/iac/kubernetes/secret-data.ts';
 import { isTerminating, namespacesAround, terminatingObjects } from '../../../../shared/iac/kubernetes/terminating.ts';
 import { withWorkloadValues } from '../../../../shared/iac/kubernetes/workload-values.ts';
 import { valueAt } from '../../../../shared/json/attribute-path.ts';
@@ -212,6 +217,7 @@ export function describeObjects(
   log.addNames(published);
   // mutation-point: objects.mask-secret-data
   log.addSecret(data);
+  log.addSecretFiles(versions.flatMap(secretFiles));
   log.addSecret(replacedSecrets(values.values(), throughBase64(log.mask)));
   // A Secret often holds plain words, such as a user name, which must not garble the names that contain them.
   const names = createMasking();
