@@ -1,3 +1,4 @@
+import { definedFields } from '../../json/defined-fields.ts';
 import type { StackChange } from '../../model/iac/tool-work.ts';
 import { compareFingerprints, type Fingerprint } from '../../secrets/fingerprint.ts';
 
@@ -100,4 +101,13 @@ const valuesDiffer = (one: StackChange | undefined, other: StackChange | undefin
 function fingerprintsDiffer(one: Fingerprint | undefined, other: Fingerprint | undefined): boolean {
   if (one === undefined || other === undefined) return one !== other;
   return compareFingerprints(one, other) === 'different';
+}
+
+/** Approved changes carry names and fingerprints only. Adds the values to show from the comparison that their apply makes. */
+export function withShownValues(approved: readonly StackChange[], described: readonly StackChange[]): StackChange[] {
+  const byAddress = new Map(described.map((change) => [change.address, change]));
+  return approved.map((change) => {
+    const { shown, withheld } = byAddress.get(change.address) ?? {};
+    return { ...change, ...definedFields({ shown, withheld }) };
+  });
 }

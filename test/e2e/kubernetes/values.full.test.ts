@@ -65,7 +65,9 @@ describe.skipIf(!hasCluster())('a release', { timeout: 600_000 }, () => {
     for (const text of texts) expect(text).toMatch(/spec\.replicas.*web:first.*worker:first/s);
     for (const text of [...texts, printed(await team.run('validate'))]) expect(text).toContain('values.settings.debug');
 
-    expect((await team.run(`approve ${asked.document['digest']}`)).report?.status).toBe('complete');
+    const approved = await team.run(`approve ${asked.document['digest']}`);
+    expect(approved.report?.status).toBe('complete');
+    expect(printed(approved)).toMatch(/spec\.replicas.*web:first.*worker:first/s);
     const seen = await cluster.api.get(`/api/v1/namespaces/${namespace}/configmaps/seen`);
     expect(JSON.parse(seen?.data?.['values'] ?? '')).toEqual({
       settings: { memory: '1Gi', debug: 'no', from: 'production@example.com', keep: true },

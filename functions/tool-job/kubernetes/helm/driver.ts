@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { addressOf, byAddress } from '../../../../shared/iac/kubernetes/object.ts';
+import { withShownValues } from '../../../../shared/iac/values/compare-changes.ts';
 import { type StateFacts, sampleResources } from '../../../../shared/model/iac/state-facts.ts';
 import type { StackChange, StackPlan } from '../../../../shared/model/iac/tool-work.ts';
 import { ToolFailed } from '../../diagnostics/tool-failed.ts';
@@ -66,9 +67,10 @@ export function helmDriver(job: NeighbourJob, openNeighbours: OpenNeighbours): S
 
   async function apply({ file, changes }: PlanToApply): Promise<ApplyResult> {
     const { saved, compared } = own ?? (await verified(unpackSaved(readFileSync(file ?? '')), changes));
+    const described = withShownValues(changes, compared.plan.changes);
     return saved.next
-      ? upgradeRelease(release, saved.next, compared, changes)
-      : uninstallRelease(release, compared, changes);
+      ? upgradeRelease(release, saved.next, compared, described)
+      : uninstallRelease(release, compared, described);
   }
 
   async function leaveAsIs(): Promise<ApplyResult> {

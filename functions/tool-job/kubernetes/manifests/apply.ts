@@ -11,6 +11,7 @@ import {
 } from '../../../../shared/iac/kubernetes/object.ts';
 import { isNamespace } from '../../../../shared/iac/kubernetes/rollout/retention.ts';
 import { rejectionOf, splitErrors } from '../../../../shared/iac/kubernetes/server-errors.ts';
+import { withShownValues } from '../../../../shared/iac/values/compare-changes.ts';
 import type { StackChange } from '../../../../shared/model/iac/tool-work.ts';
 import { ToolFailed } from '../../diagnostics/tool-failed.ts';
 import type { ApplyResult } from '../../stack/driver.ts';
@@ -38,7 +39,12 @@ export async function applyCompared(
     const result = await (session.job.work.destroys ? destroy : release)(session, compared, done);
     const kept = new Set(result.kept?.map(({ address }) => address));
     const made = changes.filter(({ address }) => !kept.has(session.job.log.mask(address)));
-    return { ...result, changes: made, differs: [], ...stateOf(session.records) };
+    return {
+      ...result,
+      changes: withShownValues(made, compared.plan.changes),
+      differs: [],
+      ...stateOf(session.records),
+    };
   } catch (error) {
     if (!(error instanceof ToolFailed) || error.failure.cause === 'state-moved') throw error;
     const addresses = changes.map(({ address }) => address);
