@@ -3,6 +3,7 @@ import { sha256 } from '../../json/sha256.ts';
 import { type Identity, identityHash } from '../../model/ledger/identity.ts';
 import type { LiveResource } from '../../model/op/resource.ts';
 import { isAppliedWhole } from '../../model/run/lines/line-spec.ts';
+import { heldBackLabel } from '../../model/run/report.ts';
 import { fingerprint } from '../../secrets/fingerprint.ts';
 import { bindAcceptance, type DriftedResource, endAcceptance, isAcceptRun } from '../../store/overrides/acceptance.ts';
 import { isAdoptRun } from '../../store/overrides/adoption.ts';
@@ -75,7 +76,7 @@ export function nothingToAccept({ run, line }: Pick<InspectContext, 'run' | 'lin
 
 /** Note for a line that was left unchanged because a user accepted its drift. @param unapplied its other changes, if any. */
 export function acceptanceNote({ until = '', by, reason }: Override, unapplied: string): Record<string, string> {
-  const others = unapplied === '' ? '' : `; also not applied until then: ${unapplied}`;
+  const others = unapplied === '' ? '' : `; ${heldBackLabel}: ${unapplied}`;
   return { accepted: `left unchanged until ${formatUtc(until)}, accepted by ${by.name}: ${reason}${others}` };
 }
 

@@ -8,6 +8,7 @@ import { commitOf, planPath, repository } from '../../../test/support/harness/ha
 import { stackLine } from '../../../test/support/harness/stacks.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import { renderComment } from '../../render/github/comment.ts';
+import { outcomeOf } from '../../render/text/run/outcome.ts';
 import { bodyNow, enableDashboard, pushed, rowsNow } from '../../reporting/dashboard/dashboard.fixture.ts';
 import { rowState } from '../../store/dashboard/row.ts';
 import { startScan } from '../../store/scans/start-scan.ts';
@@ -50,6 +51,13 @@ describe.each([
       ]);
       expect(shop()).toMatchObject({ revisions: { length: 1 } });
       expect(shop().live).toEqual(live);
+    });
+
+    test('is named in the headline if it holds back the only changes', async () => {
+      const { apply, command } = await accepted(live);
+      expect(outcomeOf(await command()).title).toBe('Nothing to change in 2 lines');
+      const report = await apply([releaseLine({ a: '1', b: '2' }), user('1')]);
+      expect(outcomeOf(report).title).toBe('Accepted drift holds back the changes of 1 line');
     });
 
     test('blocks the line once the acceptance has expired', async () => {

@@ -368,6 +368,13 @@ export const notSavedNote = 'not saved until the next change';
 /** The note that lists the outside edits which a line's apply has left in place. */
 export const notRevertedNote = 'not reverted';
 
+/** In the `accepted` note, introduces the line's other changes. */
+export const heldBackLabel = 'also not applied until then';
+
+/** Whether the line has changes that wait for the end of an acceptance. */
+export const hasHeldBackChanges = ({ notes }: Pick<LineReport, 'notes'>): boolean =>
+  notes?.['accepted']?.includes(`; ${heldBackLabel}: `) === true;
+
 /** A skipped or excluded stack, or a line that a rollback leaves, is `unchanged` whatever its live state. */
 export const isSkippedStack = ({ notes }: Pick<LineReport, 'notes'>): boolean =>
   (notes?.[skippedStackNote] ?? notes?.[excludedStackNote] ?? notes?.[stayNote]) !== undefined;

@@ -1,5 +1,6 @@
 /** What merging a pull request would do in one environment, as a section of its comment. An installation and CI share it. */
 
+import { hasHeldBackChanges } from '../../model/run/report.ts';
 import type { Reader } from '../../advice/reader.ts';
 import type { Problem } from '../../errors/error.ts';
 import { modeOf } from '../../model/run/mode.ts';
@@ -81,7 +82,8 @@ function verdictOf(report: ReadReport): Verdict {
     return { state: 'incomplete', title: `Not planned: ${planned}` };
   if (unplanned > 0 || report.incomplete || report.warnings.some(({ code }) => code === 'SECRET_STAND_IN'))
     return { state: 'incomplete', title: `Partly planned: ${planned}` };
-  if (changes.length === 0) return { state: 'planned', title: 'No changes' };
+  if (changes.length === 0)
+    return { state: 'planned', title: report.lines.some(hasHeldBackChanges) ? prose(title) : 'No changes' };
   return { state: changes.some(destroysResource) ? 'destructive' : 'planned', title: planned };
 }
 

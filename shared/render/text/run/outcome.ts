@@ -3,7 +3,7 @@ import type { Problem } from '../../../errors/error.ts';
 import { isStoppedByChecks } from '../../../model/run/check-wait.ts';
 import { isWithheld } from '../../../model/run/preview-state.ts';
 import { isReadOnly } from '../../../model/run/purpose/purpose.ts';
-import type { LineReport, RunReport } from '../../../model/run/report.ts';
+import { hasHeldBackChanges, type LineReport, type RunReport } from '../../../model/run/report.ts';
 import { blockingFreeze, windowTitle } from '../approval/approval-text.ts';
 import { plain } from '../escape.ts';
 import { count, statusStyles } from '../labels.ts';
@@ -198,10 +198,13 @@ function pendingLinesText({ lines }: RunReport): string[] {
   return n > 0 ? [`${count(n, 'line')} pending`] : [];
 }
 
-const unchangedTitle = ({ lines }: RunReport): string =>
-  lines.length === 0
+function unchangedTitle({ lines }: RunReport): string {
+  const held = lines.filter(hasHeldBackChanges).length;
+  if (held > 0) return `Accepted drift holds back the changes of ${count(held, 'line')}`;
+  return lines.length === 0
     ? 'Nothing to change: no line applies to this environment'
     : `Nothing to change in ${count(lines.length, 'line')}`;
+}
 
 const incompleteText = (report: RunReport): string =>
   [
