@@ -8,6 +8,7 @@ import { readToolOutput } from '../../../shared/drift/readers/read-output.ts';
 import { read, toolReports } from '../../../shared/drift/readers/reader.fixture.ts';
 import { planOf, role, rolePolicy } from '../../../shared/drift/readers/refresh.fixture.ts';
 import { graphOf } from '../../../shared/iac/definition/drift-reader.ts';
+import { acceptedDetail } from '../../../shared/model/scan/accepted.ts';
 import { painter } from '../../../shared/render/terminal/paint.ts';
 import { filterRecords } from './filter-records.ts';
 import { driftText } from './text.ts';
@@ -166,6 +167,20 @@ describe('a list on a narrow screen', () => {
     ]);
     const words = (text: string) => text.split(/\s+/);
     expect(words(narrow(80))).toEqual(words(narrow(2_000)));
+  });
+
+  it('does not call an accepted edit in sync', () => {
+    const detail = acceptedDetail({ until: '2026-01-02T00:00:00Z', by: 'kim', reason: 'Incident 42' });
+    const record = driftRecord({
+      ...of,
+      address: 'web',
+      status: 'in-sync',
+      attributesUnobserved: { reason: 'filtered', detail },
+    });
+
+    expect(driftText(readDocument({ member: 'main' }, [record]), { paint: painter(false) })).toBe(
+      'Plan main: 1 accepted\n\n~ web  accepted\n    accepted until 2026-01-02 00:00 UTC, Incident 42\n',
+    );
   });
 
   it('aligns statuses and puts reasons below them', () => {

@@ -13,6 +13,7 @@ import { setApartTexts } from '../../../shared/drift/format/set-apart.ts';
 import { isTime } from '../../../shared/drift/format/validate-record.ts';
 import { formatShowPattern } from '../../../shared/drift/readers/parsing/show.ts';
 import { parseAttributePath } from '../../../shared/json/attribute-path.ts';
+import { isAcceptedEdit } from '../../../shared/model/scan/accepted.ts';
 import type { Painter } from '../../../shared/render/terminal/paint.ts';
 import { plain } from '../../../shared/render/text/escape.ts';
 import { formatUtc } from '../../../shared/render/text/labels.ts';
@@ -31,6 +32,8 @@ const marks: Readonly<Record<Status, readonly [mark: string, tone: Parameters<Pa
   recorded: ['.', 'same', 'recorded'],
   'not-observed': ['?', 'open', 'not observed'],
 };
+
+const acceptedMark: (typeof marks)[Status] = ['~', 'open', 'accepted'];
 
 const reasonLabels: Readonly<Record<UnobservedReason, string>> = {
   'not-reached': 'the read ended before reaching it',
@@ -63,18 +66,10 @@ export function driftText(
   { paint, columns }: Pick<Screen, 'paint'> & { readonly columns?: number | undefined },
   next: readonly string[] = [],
 ): string {
-  const { records, counts, member = '' } = document;
+  const { records, member = '' } = document;
   const about = document as ReadDocument & { readonly environment?: unknown; readonly scope?: unknown };
   const where = [about.environment, about.scope].filter((part) => typeof part === 'string').map((part) => plain(part));
-  const partly = records.filter(
-    ({ status, attributesUnobserved }) => status === 'in-sync' && attributesUnobserved !== undefined,
-  ).length;
-  const found = statuses
-    .filter((status) => counts[status] > 0)
-    .map(
-      (status) =>
-        `${counts[status]} ${marks[status][2]}${status === 'in-sync' && partly > 0 ? ` (${partly} partly compared)` : ''}`,
-    );
+  const found = countTexts(document);
   const others = records.filter((record) => record.member !== member);
   const byStack = Map.groupBy(others, (record) => record.member);
   const own = byStack.size === 0 ? records : records.filter((record) => record.member === member);
@@ -95,6 +90,18 @@ export function driftText(
   ];
   // Do not wrap a lone address, so that it can be copied.
   return rows.map((row) => (/^\s*\S+ \S+$/.test(row) ? row : wrapLines(row, columns))).join('\n');
+}
+
+function countTexts({ records, counts }: ReadDocument): string[] {
+  const inSync = records.filter((record) => record.status === 'in-sync' && !isAcceptedEdit(record));
+  const partly = inSync.filter(({ attributesUnobserved }) => attributesUnobserved !== undefined).length;
+  const accepted = records.filter(isAcceptedEdit).length;
+  const found = statuses.flatMap((status) => {
+    const n = status === 'in-sync' ? counts[status] - accepted : counts[status];
+    const note = status === 'in-sync' && partly > 0 ? ` (${partly} partly compared)` : '';
+    return n > 0 ? [`${n} ${marks[status][2]}${note}`] : [];
+  });
+  return accepted > 0 ? [...found, `${accepted} accepted`] : found;
 }
 
 /** Returns nothing for an ingested document, because `drift ingest` has already reported its notes. */
@@ -148,7 +155,7 @@ function hiddenValuesHint(records: readonly DriftRecord[], isFromTool: boolean, 
 }
 
 function recordRows(record: DriftRecord, { paint, columns, width }: Layout): string[] {
-  const [mark, tone, label] = marks[record.status];
+  const [mark, tone, label] = isAcceptedEdit(record) ? acceptedMark : marks[record.status];
   const address = plain(record.address);
   // Move the status to the next row rather than break a long address.
   const isLong = columns !== undefined && address.length > width && address.length + label.length + 4 > columns;
@@ -165,16 +172,16 @@ function recordRows(record: DriftRecord, { paint, columns, width }: Layout): str
 }
 
 /** Explains why a resource, or some of its attributes, was not observed. */
-function reasonRows({ unobserved, attributesUnobserved }: DriftRecord, paint: Painter): string[] {
+function reasonRows(record: DriftRecord, paint: Painter): string[] {
+  const { unobserved, attributesUnobserved } = record;
+  const lead = isAcceptedEdit(record) ? '' : 'not compared: ';
   const text = ({ reason, detail }: Unobserved): string => {
     if (detail === undefined) return reasonLabels[reason];
     return reason === 'filtered' ? plain(detail) : `${reasonLabels[reason]}: ${plain(detail)}`;
   };
   return [
     ...(unobserved === undefined ? [] : [`    ${paint('same', text(unobserved))}`]),
-    ...(attributesUnobserved === undefined
-      ? []
-      : [`    ${paint('same', `not compared: ${text(attributesUnobserved)}`)}`]),
+    ...(attributesUnobserved === undefined ? [] : [`    ${paint('same', `${lead}${text(attributesUnobserved)}`)}`]),
   ];
 }
 

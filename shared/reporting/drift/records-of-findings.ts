@@ -8,9 +8,9 @@ import type { Problem } from '../../errors/error.ts';
 import { defaultToolOf, stackTools } from '../../iac/stack-tools.ts';
 import { definedFields } from '../../json/defined-fields.ts';
 import type { DriftItem } from '../../model/ledger/drift.ts';
+import { acceptedDetail } from '../../model/scan/accepted.ts';
 import type { KnownResource, LineScanStatus, ScannedResource } from '../../model/scan/scanned-line.ts';
 import type { Findings, LineFinding } from '../../store/scans/findings.ts';
-import { formatUtc } from '../../time/timestamps.ts';
 import { createRecordBuilder, type RecordFields } from './record-builder.ts';
 
 type FindingsInput = Pick<Findings, 'plan' | 'endedAt' | 'lines' | 'beside'>;
@@ -122,7 +122,7 @@ function unclaimed(problem: Problem): { key: string; fields: RecordFields } | un
 function resourceFields(resource: KnownResource, line: LineFinding): RecordFields {
   const { drifted, pending, change, accepted, ignored = [], gone } = resource;
   const left = [
-    ...(accepted ? [`accepted until ${formatUtc(accepted.until)}, ${accepted.reason}`] : []),
+    ...(accepted ? [acceptedDetail(accepted)] : []),
     ...ignored.map(({ path, reason }) => (path === undefined ? `ignored, ${reason}` : `${path} ignored, ${reason}`)),
   ];
   const filtered =

@@ -9,9 +9,9 @@ import type { StackChange, StackPlan } from '../../../model/iac/tool-work.ts';
 import type { Identity } from '../../../model/ledger/identity.ts';
 import type { ShownChange } from '../../../model/op/resource.ts';
 import type { ShownValue } from '../../../model/op/value.ts';
+import { acceptedDetail } from '../../../model/scan/accepted.ts';
 import { type IgnoreRule, withoutIgnored } from '../../../model/scan/ignored.ts';
 import type { ScannedLine, ScannedResource, StackScan } from '../../../model/scan/scanned-line.ts';
-import { formatUtc } from '../../../time/timestamps.ts';
 import { addressInStack, inStack, stackChanges, stackEffects, stackHeadEffect } from './effects.ts';
 
 /**
@@ -73,10 +73,7 @@ export function acceptedStack(
   plan: StackPlan,
   accepted: NonNullable<ScannedResource['accepted']>,
 ): ScannedLine {
-  const why = {
-    reason: 'filtered',
-    detail: `accepted until ${formatUtc(accepted.until)}, ${accepted.reason}`,
-  } as const;
+  const why = { reason: 'filtered', detail: acceptedDetail(accepted) } as const;
   const records = plan.drift.map((record): DriftFields => {
     if (!hasDrifted(record)) return record;
     const { attributes: _accepted, ...rest } = record;
