@@ -11,7 +11,7 @@ import { createScanner, type Scanner } from '../../../shared/redact/scanner.ts';
 
 export interface FileWords {
   add(files: Iterable<string>): void;
-  /** Registers names that readers see, before or after `add`. A word that occurs in one is not masked. */
+  /** Registers names that readers see, before or after `add`. A word that occurs in one is not masked. A sentence exempts only itself. */
   publish(names: Iterable<string>): void;
   mask(text: string): string;
 }
@@ -47,7 +47,7 @@ export function createFileWords(): FileWords {
   let scanner: Scanner | undefined;
 
   function scannerOfWords(): Scanner {
-    const published = [...names].join(' ');
+    const published = [...names].filter((name) => !/\s/.test(name)).join(' ');
     const words = [...new Set([...files].flatMap(wordsOf))].filter((word) => !published.includes(word));
     const forms = words
       .flatMap((word) => [word, ...base64Forms(word)])
@@ -67,7 +67,7 @@ export function createFileWords(): FileWords {
     add: (more) => extend(files, more),
     publish: (more) => extend(names, more),
     mask(text) {
-      if (files.size === 0 || text === redacted) return text;
+      if (files.size === 0 || text === redacted || names.has(text)) return text;
       scanner ??= scannerOfWords();
       const spans = scanner.spans(text).filter((span) => !isCoincidence(text, span));
       return redactSpans(text, spans);

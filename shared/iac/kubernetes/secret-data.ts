@@ -55,17 +55,18 @@ export const secretFiles = (object: KubeObject): string[] =>
     .filter((text) => !/^[a-z][\w+.:-]*:\/\/\S*\s*$/i.test(text));
 
 /**
- * What identifies an object and its parts: kind, field names, names, images and numbers. Arguments, the values of
- * variables, labels and annotations, and a ConfigMap's data are left out, because secrets are copied there.
+ * What identifies an object and its parts: kind, field names, names, images, numbers and a schema's descriptions.
+ * Arguments, the values of variables, labels and annotations, and a ConfigMap's data are left out, because secrets are copied there.
  */
 export function publicNames(object: KubeObject): string[] {
   const names = new Set([addressOf(object)]);
+  const naming = ['name', 'image', ...(object.kind === 'CustomResourceDefinition' ? ['description'] : [])];
   function visit(value: Json, isNamed: boolean): void {
     if (isList(value)) for (const item of value) visit(item, isNamed);
     else if (isMap(value))
       for (const [key, member] of Object.entries(value)) {
         names.add(key);
-        const isName = isNamed && (key === 'name' || key === 'image') && typeof member === 'string';
+        const isName = isNamed && naming.includes(key) && typeof member === 'string';
         if (isName || typeof member === 'number') names.add(String(member));
         visit(member, isNamed && !freeText.has(key));
       }

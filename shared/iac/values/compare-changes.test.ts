@@ -1,6 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import type { StackAction, StackChange } from '../../model/iac/tool-work.ts';
-import { compareChanges, createdAddresses, unapprovedAddresses, unownedAddresses, withShownValues } from './compare-changes.ts';
+import {
+  compareChanges,
+  createdAddresses,
+  unapprovedAddresses,
+  unownedAddresses,
+  withShownValues,
+} from './compare-changes.ts';
 
 const change = (address: string, actions: readonly StackAction[], more: Partial<StackChange> = {}): StackChange => ({
   address,
@@ -12,7 +18,10 @@ const change = (address: string, actions: readonly StackAction[], more: Partial<
 const mac = (text: string, key = 'k') => ({ key, mac: text });
 
 it('adds the values to show to approved changes, and no other change', () => {
-  const values = { shown: [{ path: 'image', after: 'web:2' }], withheld: [{ path: 'token', sensitive: true as const }] };
+  const values = {
+    shown: [{ path: 'image', after: 'web:2' }],
+    withheld: [{ path: 'token', sensitive: true as const }],
+  };
   const approved = [change('a', ['update'], { after: mac('approved') }), change('release', ['update'])];
   const described = [change('a', ['update'], { ...values, after: mac('other') }), change('b', ['create'], values)];
   expect(withShownValues(approved, described)).toEqual([{ ...approved[0], ...values }, approved[1]]);

@@ -1,9 +1,9 @@
 /** What merging a pull request would do in one environment, as a section of its comment. An installation and CI share it. */
 
-import { hasHeldBackChanges } from '../../model/run/report.ts';
 import type { Reader } from '../../advice/reader.ts';
 import type { Problem } from '../../errors/error.ts';
 import { modeOf } from '../../model/run/mode.ts';
+import { hasHeldBackChanges } from '../../model/run/report.ts';
 import { isRejectedPreview } from '../text/approval/review-text.ts';
 import { consolePage, pageLink } from '../text/console-page.ts';
 import { code, prose } from '../text/escape.ts';

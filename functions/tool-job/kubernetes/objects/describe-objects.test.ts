@@ -148,6 +148,16 @@ describe('the description of a plan', () => {
     }
   });
 
+  it('leaves a schema’s descriptions whole, which makes none of their words a name', () => {
+    const { diff } = described([
+      { desired: object('Secret', 'file', { stringData: { file: 'requirepass winter' } }) },
+      { desired: object('CustomResourceDefinition', 'a', { spec: { description: 'Used in winter only.' } }) },
+      { desired: object('Pod', 'copy', { spec: { description: 'It is winter', args: ['winter'] } }) },
+    ]);
+
+    expect(diff?.match(/".*winter.*"/g)).toEqual(['"Used in winter only."']);
+  });
+
   it('masks the words of a Secret’s file in the tool’s output, but not in our own sentences', () => {
     const log = createToolLog({ mask: [], variables: {}, secretVariables: [] });
     log.append('redis: probe "redis-cli -a winter" failed.');
