@@ -70,7 +70,7 @@ describe('the description of a plan', () => {
       });
     };
     const copies = Object.values(encodings).flatMap((encode) => [old, fresh].map(encode));
-    const copy = { desired: object('Pod', 'copy', { args: copies }) };
+    const copy = { desired: object('Pod', 'copy', { args: [...copies, fresh.slice(0, 3)] }) };
 
     const plan = described([...everyChange(secret, old, fresh), copy]);
 
