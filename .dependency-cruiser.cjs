@@ -34,7 +34,7 @@ const layers = {
   'shared/iac': 'values diff hcl checkout file-search definition * . usage',
   'shared/iac/kubernetes': '. rollout manifests',
   'shared/iac/pulumi': 'refresh commands',
-  'shared/iac/terraform': 'configuration commands state plan edits',
+  'shared/iac/terraform': 'configuration commands state plan edits links',
   'shared/intake': 'requests schedule',
   'shared/intake/github': 'triggers comments',
   'shared/lifecycle': 'control promotion finish plan rules sources start transfer kinds prepare lost',

@@ -518,6 +518,10 @@ export const codes = {
     'a migration that has run was edited or removed, or an older one was added, and the database is not rebuilt',
     'Restore the files, and put the change in a new migration.',
   ),
+  DEPENDENCY_UNDECLARED: note(
+    'a stack reads another one that changes, and its `depends_on` does not name it',
+    'Add the other line to `depends_on`.',
+  ),
   TOOL_DIFFERED: note(
     'an infrastructure tool reported changes that differ from the approved plan',
     'Check the listed resources. These changes are not rolled back automatically.',

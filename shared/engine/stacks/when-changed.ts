@@ -8,6 +8,7 @@ import type { ToolRecord } from '../../model/iac/tool-record.ts';
 import type { StackOutput } from '../../model/iac/tool-work.ts';
 import { describeEntry } from '../../model/kinds/entry-kinds.ts';
 import { asStackSpec, stackEntryOf, stackOutputsContext, stackPart } from '../../model/kinds/stack.ts';
+import type { Entry } from '../../model/ledger/entry.ts';
 import type { KeylessBaseline, StackBaseline } from '../../model/ledger/stack-entry.ts';
 import type { StackLine } from '../../model/op/kinds.ts';
 import { isValue, type Resolved, shownValueOf } from '../../model/op/value.ts';
@@ -55,6 +56,10 @@ export async function createBaseline(
   );
   if (Buffer.byteLength(outputs) > maxOutputBytes) return undefined;
   const { digest, ...fingerprints } = await fingerprintInputs(job, resolved, record);
+  // The job did not wait for these stacks, so it may have read them before this run wrote to them.
+  // Checked after the fingerprint, which a later write no longer matches.
+  const undeclared = await entriesOf(job, asStackSpec(job.line.spec)?.links?.undeclared ?? []);
+  if (undeclared.some(({ updatedBy }) => updatedBy === job.run.id)) return undefined;
   return {
     ...fingerprints,
     ...keylessPart(job, digest, outputs),
@@ -205,17 +210,20 @@ function withSecretsByAddress(node: Resolved): unknown {
 }
 
 /** Taken from the ledger, because an upstream stack may have changed in a run that never reached this one. */
-async function upstreamWrites({ ports, scope, line }: Context): Promise<string[]> {
-  const lines = await together(
-    (asStackSpec(line.spec)?.links?.upstream ?? []).map((id) => readLedgerLine(ports.table, scope, id)),
-  );
-  const entries = lines.flatMap((upstream) => upstream?.entries ?? []);
+async function upstreamWrites(job: Context): Promise<string[]> {
+  const { upstream = [], undeclared = [] } = asStackSpec(job.line.spec)?.links ?? {};
+  const entries = await entriesOf(job, [...upstream, ...undeclared]);
   return entries
     .map((entry) => {
       const { lineage, serial } = describeEntry(entry).stateVersion ?? {};
       return JSON.stringify([entry.key, entry.updatedBy, lineage, serial]);
     })
     .sort();
+}
+
+async function entriesOf({ ports, scope }: Context, ids: readonly string[]): Promise<Entry[]> {
+  const lines = await together(ids.map((id) => readLedgerLine(ports.table, scope, id)));
+  return lines.flatMap((line) => line?.entries ?? []);
 }
 
 /** The versions of the tools that the line does not pin. Version files are among the watched files. */

@@ -1,4 +1,5 @@
 import type { PlanValue } from '../../model/config/plan.ts';
+import type { ToolWork } from '../../model/iac/tool-work.ts';
 
 /** How `init` finds a tool's stacks in and below the folder that it runs in. */
 export interface Detection {
@@ -62,6 +63,16 @@ export interface FoundStack {
   /** Things that the user must check or add. Stacks with the same note share one warning. */
   readonly notes: readonly string[];
 }
+
+/** Reads the files of a commit, which has no ignored ones. */
+export type CommittedFiles = Omit<Repository, 'isIgnored' | 'matchesAny'>;
+
+/** Finds the keys and dependencies of stacks that have lines. */
+export type LinkFinder = (
+  files: CommittedFiles,
+) => (
+  line: Pick<ToolWork, 'root' | 'variables' | 'backendConfig'>,
+) => Pick<FoundStack, 'params' | 'keys' | 'dependencies'>;
 
 /** The key that every stack has. */
 export const anyStack = 'any';

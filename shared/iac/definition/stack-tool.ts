@@ -5,7 +5,7 @@ import type { Op } from '../../model/op/op.ts';
 import type { StackPrograms } from '../../model/run/lines/stack-job.ts';
 import type { SourceTree } from '../checkout/tree.ts';
 import type { Walk } from '../file-search/file-search.ts';
-import type { Detection } from './detection.ts';
+import type { Detection, LinkFinder } from './detection.ts';
 import type { DriftReader } from './drift-reader.ts';
 import type { Program } from './program.ts';
 
@@ -65,6 +65,8 @@ export interface StackTool extends Program {
   readonly programsOf?: ((tree: SourceTree, root: string) => StackPrograms) | undefined;
   /** How `init` finds its stacks. */
   readonly detection: InCli<Detection>;
+  /** Tells a run which other stacks a line reads. Absent if its files cannot name one. */
+  readonly findLinks?: LinkFinder;
   readonly drift: {
     readonly engine: Engine;
     /** What `drift --read` accepts, the default first. */

@@ -1,5 +1,6 @@
 import type { StackTool } from '../definition/stack-tool.ts';
 import { pulumiEnvironment, versionArgs } from './commands/arguments.ts';
+import { detection, findLinks } from './find-stacks.ts';
 import { stack } from './op.ts';
 import { addProgramFiles, inputsAmong, isYamlProgram, useProgram } from './source.ts';
 
@@ -23,7 +24,8 @@ export const pulumi: StackTool = {
   address: { pattern: /^urn:pulumi:[^*]+$/, example: 'urn:pulumi:prod::shop::aws:s3/bucket:Bucket::assets' },
   // A URN lists the types of the resource's parents first.
   typesOf: (urn) => (urn.startsWith('urn:pulumi:') ? [urn.split('::')[2]?.split('$').at(-1) ?? ''] : undefined),
-  detection: async () => (await import('./cli/find-stacks.ts')).detection,
+  detection: async () => detection,
+  findLinks,
   drift: {
     engine: 'pulumi',
     reads: ['refresh'],

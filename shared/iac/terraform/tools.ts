@@ -1,5 +1,6 @@
 import type { StackTool } from '../definition/stack-tool.ts';
 import { programsOf } from './configuration/programs.ts';
+import { rootLinks, unitLinks } from './links/line-links.ts';
 import { root } from './op.ts';
 import { followTemplates, inputsAmong, useRoot } from './source.ts';
 
@@ -25,6 +26,7 @@ export const terraform: StackTool = {
   takesAssumptions: true,
   address: { pattern: new RegExp(`^${step}(?:\\.${step})+$`, 'u'), example: 'module.app.aws_instance.web["blue"]' },
   programsOf,
+  findLinks: rootLinks,
   detection: async () => (await import('./cli/init/find-roots.ts')).detection,
   drift: {
     engine: 'terraform',
@@ -81,6 +83,7 @@ export const terragrunt: StackTool = {
   canExclude: true,
   // A unit's providers come from its source and its includes.
   programsOf: undefined,
+  findLinks: unitLinks,
   engines: ['terraform', 'tofu'],
   chooseEngine({ TG_TF_PATH: chosen }, hasVersionFile) {
     if (chosen === 'terraform' || chosen === 'tofu') return chosen;

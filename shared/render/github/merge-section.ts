@@ -70,6 +70,9 @@ const omissionText = (left: readonly string[], report: ReadReport): string =>
     ? `\nOmitted for length: ${left.join(', ')}. See the job’s log.\n`
     : omissionNote(left, report);
 
+/** With these, the merge may do more or less than the plan shows. */
+const gapWarnings: ReadonlySet<Problem['code']> = new Set(['SECRET_STAND_IN', 'DEPENDENCY_UNDECLARED']);
+
 function verdictOf(report: ReadReport): Verdict {
   const { glyph, title } = outcomeOf(report);
   if (report.status === 'failed') return { state: glyph === '⛔' ? 'denied' : 'failed', title: prose(title) };
@@ -80,7 +83,7 @@ function verdictOf(report: ReadReport): Verdict {
   const unplanned = unplannedLines(report).length;
   if (unplanned > 0 && unplanned === report.lines.length && changes.length === 0)
     return { state: 'incomplete', title: `Not planned: ${planned}` };
-  if (unplanned > 0 || report.incomplete || report.warnings.some(({ code }) => code === 'SECRET_STAND_IN'))
+  if (unplanned > 0 || report.incomplete || report.warnings.some(({ code }) => gapWarnings.has(code)))
     return { state: 'incomplete', title: `Partly planned: ${planned}` };
   if (changes.length === 0)
     return { state: 'planned', title: report.lines.some(hasHeldBackChanges) ? prose(title) : 'No changes' };

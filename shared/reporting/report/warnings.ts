@@ -1,7 +1,10 @@
 import { toolOutputStep } from '../../engine/stacks/job/problem.ts';
 import type { Problem } from '../../errors/error.ts';
+import { reachable } from '../../model/config/reachable.ts';
+import { asStackSpec } from '../../model/kinds/stack.ts';
 import { type LineResult, wholeKeyOf } from '../../model/run/lines/line-result.ts';
 import type { RunLine } from '../../model/run/lines/run-line.ts';
+import { isScan } from '../../model/run/purpose/purpose.ts';
 import type { RunReport } from '../../model/run/report.ts';
 import type { Run } from '../../model/run/run.ts';
 
@@ -15,6 +18,7 @@ export function collectWarnings(run: Run, lines: readonly FinishedLine[], head: 
     ...(head ? [unverifiedHeadWarning(run)] : []),
     ...(run.progress.warnings ?? []),
     ...lines.flatMap(({ spec }) => spec.warnings ?? []),
+    ...(isScan(run.kind) ? [] : undeclaredReadWarnings(lines)),
     ...lines.flatMap(deletedDriftWarnings),
     ...lines.flatMap(notFoundWarnings),
     ...lines.flatMap(toolDifferedWarnings),
@@ -33,6 +37,28 @@ function bypassWarnings({ request }: Run): Problem[] {
 function unverifiedHeadWarning({ commit }: Run): Problem {
   const message = `GitHub was unavailable during the approval check, so Lockkeeper could not verify that ${commit.slice(0, 7)} was still the latest commit.`;
   return { code: 'HEAD_UNVERIFIED', message };
+}
+
+/** Warns of each stack that reads a changing one without waiting for it. */
+function undeclaredReadWarnings(lines: readonly FinishedLine[]): Problem[] {
+  const byId = new Map(lines.map((line) => [line.spec.id, line]));
+  function mayChange(id: string): boolean {
+    const result = byId.get(id)?.result;
+    return result !== undefined && (result.status === 'pending' || result.changes.length > 0);
+  }
+  function warning(reader: string, read: string): Problem {
+    const isCycle = reachable([read], (id) => byId.get(id)?.spec.needs).has(reader);
+    return {
+      code: 'DEPENDENCY_UNDECLARED',
+      message: `Line ${reader} reads the state of line ${read} without waiting for its changes, so ${reader} may keep old values until the next release.`,
+      hint: isCycle
+        ? `Line ${read} depends on ${reader}, so \`depends_on\` cannot order them. Release once more afterwards.`
+        : `Add \`${read}\` to the \`depends_on\` of line ${reader}.`,
+    };
+  }
+  return lines.flatMap(({ spec }) =>
+    (asStackSpec(spec)?.links?.undeclared ?? []).filter(mayChange).map((read) => warning(spec.id, read)),
+  );
 }
 
 function deletedDriftWarnings({ spec, result }: FinishedLine): Problem[] {

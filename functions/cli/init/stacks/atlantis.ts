@@ -5,8 +5,8 @@ import { type LockkeeperError, usageError } from '../../../../shared/errors/erro
 import type { FoundStack } from '../../../../shared/iac/definition/detection.ts';
 import { stackTool } from '../../../../shared/iac/stack-tools.ts';
 import { toolOf } from '../../../../shared/iac/terraform/cli/init/find-roots.ts';
-import { bucketNotes, settingsOf, statesOf } from '../../../../shared/iac/terraform/cli/init/remote-states.ts';
-import { pinnedSourceNotes, unitAt } from '../../../../shared/iac/terraform/cli/init/terragrunt-units.ts';
+import { bucketNotes, settingsOf, statesOf } from '../../../../shared/iac/terraform/links/remote-states.ts';
+import { pinnedSourceNotes, unitAt } from '../../../../shared/iac/terraform/links/terragrunt-units.ts';
 import { versionFault } from '../../../../shared/iac/values/version.ts';
 import { maxBytes } from '../../../../shared/input/limits.ts';
 import type { RepositoryFiles } from '../repository/repository-files.ts';

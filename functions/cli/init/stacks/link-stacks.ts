@@ -1,7 +1,7 @@
 /** Turns the dependencies of stacks into a valid `depends_on`: within one environment, and without cycles. */
 
 import { anyStack, type Dependency, type PlacedStack } from '../../../../shared/iac/definition/detection.ts';
-import { unknownState } from '../../../../shared/iac/terraform/cli/init/remote-states.ts';
+import { unknownState } from '../../../../shared/iac/terraform/links/remote-states.ts';
 import { formatCycle, orderLines } from '../../../../shared/plan/order.ts';
 
 /** Many lines with the same `text` share one warning, and have their `detail` only in a comment. */

@@ -1,6 +1,9 @@
-import { programsOfStack, watchStack } from '../../../engine/stacks/files/stack-files.ts';
+import { programsOfStack, usageOf, watchStack } from '../../../engine/stacks/files/stack-files.ts';
 import { kubeconfigSecret } from '../../../engine/stacks/state/inputs.ts';
 import { advised } from '../../../errors/advice.ts';
+import { orUndefined } from '../../../errors/error.ts';
+import type { SourceTree } from '../../../iac/checkout/tree.ts';
+import { readsAmong } from '../../../iac/usage/stack-reads.ts';
 import { definedFields } from '../../../json/defined-fields.ts';
 import type { ActiveLine } from '../../../model/config/plan.ts';
 import { reachable } from '../../../model/config/reachable.ts';
@@ -35,16 +38,23 @@ export const stackController: ControllerKind = {
     }));
     return withScopeReleases(ports, run, linked, loaded, predecessor);
   },
-  watchFiles:
-    ({ ports }, open) =>
-    (spec) => {
+  watchFiles({ ports, loaded }, open) {
+    let reads: ReadonlyMap<string, readonly string[]> | undefined;
+    return (spec) => {
       if (spec.kind !== 'stack') return spec;
       const { stack } = asKind('stack', opOf(ports, spec));
       const setting = spec.params['when_changed'];
       const watched = setting === true || Array.isArray(setting) ? watchStack(open(), stack, spec) : undefined;
       const programs = programsOfStack(open, stack, spec);
-      return { ...spec, settings: { ...spec.settings, ...definedFields({ watched, programs }) } };
-    },
+      reads ??= stackReads(ports, loaded.lines, open);
+      const undeclared = reads.get(spec.id)?.filter((id) => !spec.links?.upstream.includes(id)) ?? [];
+      return {
+        ...spec,
+        ...(spec.links && undeclared.length > 0 && { links: { ...spec.links, undeclared } }),
+        settings: { ...spec.settings, ...definedFields({ watched, programs }) },
+      };
+    };
+  },
   prepareRemoval,
   refuseRecreate: (line) => ({
     code: 'USAGE',
@@ -84,6 +94,21 @@ async function prepareRemoval({ ports, run, selected, readPolicy }: RemovalConte
       return configured.map((line) => withStackSettings(line, releases));
     },
   };
+}
+
+/** The stacks that each one's code reads. A line with invalid parameters is left out: its job reports them. */
+function stackReads(
+  ports: Pick<Ports, 'registry'>,
+  lines: readonly ActiveLine[],
+  open: () => SourceTree,
+): ReadonlyMap<string, readonly string[]> {
+  const stacks = lines
+    .filter((line) => isStack(ports, line))
+    .flatMap((line) => {
+      const usage = orUndefined(() => usageOf(asKind('stack', opOf(ports, line)).stack, { params: line.params }));
+      return usage && !usage[0].cluster ? [[line.id, usage[0]] as const] : [];
+    });
+  return stacks.length > 1 ? readsAmong(open(), new Map(stacks)) : new Map();
 }
 
 function stackLinks(ports: Pick<Ports, 'registry'>, lines: readonly ActiveLine[]): ReadonlyMap<string, StackLinks> {

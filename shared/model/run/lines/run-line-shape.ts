@@ -44,7 +44,7 @@ const spec = record(
     redeployedBy: text,
     awaits: texts,
     stack: record({}, { env: textMap, secrets: textMap, timeLimitMs: number, show: texts, saved: encrypted }),
-    links: record({}, { upstream: texts, hasDownstream: boolean, usedOutputs: texts }),
+    links: record({}, { upstream: texts, hasDownstream: boolean, usedOutputs: texts, undeclared: texts }),
     command: record(
       { timeLimitMs: number },
       {

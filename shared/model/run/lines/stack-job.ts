@@ -16,6 +16,8 @@ export interface StackLinks {
   readonly hasDownstream: boolean;
   /** Its outputs that other lines refer to. */
   readonly usedOutputs: readonly string[];
+  /** Stacks that its code reads, and that `upstream` lacks. A run does not wait for them. */
+  readonly undeclared?: readonly string[];
 }
 
 /** For `when_changed`: the digest of a stack's files and whether they ask git for the commit, or why they cannot be compared. */

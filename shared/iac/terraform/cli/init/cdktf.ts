@@ -5,7 +5,7 @@ import { z } from 'zod';
 import { tryParseJson } from '../../../../json/json-value.ts';
 import { foldersUp } from '../../../checkout/tree.ts';
 import type { DetectionContext, FoundStack, Repository } from '../../../definition/detection.ts';
-import { unknownState } from './remote-states.ts';
+import { unknownState } from '../../links/remote-states.ts';
 
 const appSchema = z.object({ output: z.string().default('cdktf.out') });
 const manifestSchema = z.object({

@@ -23,10 +23,10 @@ import {
   outlineOf,
 } from '../../../hcl/syntax.ts';
 import { isConfigurationFile } from '../../configuration/declarations.ts';
+import { moduleBody } from '../../links/local-modules.ts';
+import { bucketNotes, statesOf } from '../../links/remote-states.ts';
+import { generatedBodies, terragruntUnits } from '../../links/terragrunt-units.ts';
 import { cdktfStacks, outputOf } from './cdktf.ts';
-import { moduleBody } from './local-modules.ts';
-import { bucketNotes, statesOf } from './remote-states.ts';
-import { generatedBodies, terragruntUnits } from './terragrunt-units.ts';
 import { readTerramate } from './terramate.ts';
 
 export const noBackendNote = 'It declares no backend. Add one, so that its state outlives the job.';

@@ -6,7 +6,7 @@ import { anyStack, type Dependency, type FoundStack, isBelow, type Repository } 
 import { parseHcl } from '../../../hcl/parse.ts';
 import { type Body, blocksOf, mergeBodies } from '../../../hcl/syntax.ts';
 import { isConfigurationFile } from '../../configuration/declarations.ts';
-import { attributesOf, itemsOf, textOf } from './hcl-values.ts';
+import { attributesOf, itemsOf, textOf } from '../../links/hcl-values.ts';
 
 interface Declared {
   readonly path: string;

@@ -1,10 +1,10 @@
 /** Matches `terraform_remote_state` blocks with the backends of other roots. */
 
 import { posix } from 'node:path';
-import { isPlainMap } from '../../../../json/json-value.ts';
-import type { Dependency, FoundStack, Repository } from '../../../definition/detection.ts';
-import { parseHcl } from '../../../hcl/parse.ts';
-import { type Body, blocksOf, mergeBodies } from '../../../hcl/syntax.ts';
+import { isPlainMap } from '../../../json/json-value.ts';
+import type { CommittedFiles, Dependency, FoundStack } from '../../definition/detection.ts';
+import { parseHcl } from '../../hcl/parse.ts';
+import { type Body, blocksOf, mergeBodies } from '../../hcl/syntax.ts';
 import {
   attributesOf,
   defaultsOf,
@@ -15,8 +15,8 @@ import {
   type Scope,
   textOf,
   withLocals,
-} from './hcl-values.ts';
-import { instancesIn, type ModuleCall, moduleBody, moduleCalls } from './local-modules.ts';
+} from '../links/hcl-values.ts';
+import { instancesIn, type ModuleCall, moduleBody, moduleCalls } from '../links/local-modules.ts';
 
 /** For each backend, the settings that select a state in its bucket. Roles and regions may differ for a reader. */
 const locations = new Map(
@@ -44,17 +44,17 @@ export const unknownState = 'state:unknown';
 type Params = FoundStack['params'];
 
 /** The key of a root's own state, and the states that it reads, given its line's workspace, backend and variables. */
-export function statesOf(files: Repository, params: Params): Pick<FoundStack, 'keys' | 'dependencies'> {
+export function statesOf(files: CommittedFiles, params: Params): Pick<FoundStack, 'keys' | 'dependencies'> {
   const body = moduleBody(files, params.path);
   const scope = scopeOf(files, params, body);
   return {
-    keys: ownKeys(files, params, body, scope),
+    keys: stateKeys(files, params, backendOf(body, scope)),
     dependencies: statesReadBy(files, { folder: params.path, body, scope, certainty: 'sure' }),
   };
 }
 
 /** The states that a configuration and its local modules read. */
-export function statesReadBy(files: Repository, root: Omit<ModuleCall, 'prefix'>): Dependency[] {
+export function statesReadBy(files: CommittedFiles, root: Omit<ModuleCall, 'prefix'>): Dependency[] {
   return moduleCalls(files, { ...root, prefix: '' }).flatMap((call) =>
     instancesIn(call, 'data', 'terraform_remote_state').map((block): Dependency => {
       if (block.certainty === 'guess') return { label: 'a module whose source is computed' };
@@ -94,27 +94,37 @@ const selectByBucket =
     return exact.length > 0 ? exact : ([near, open].find((some) => some.length === 1) ?? []);
   };
 
-function backendOf(files: Repository, params: Params, body: Body, scope: Scope): { type: string; config: Lookup } {
+interface Backend {
+  readonly type: string | undefined;
+  readonly config: Lookup;
+}
+
+function backendOf(body: Body, scope: Scope): Backend {
   const settings = mergeBodies(blocksOf(body, 'terraform'));
   // A backend in an override file comes last, and wins.
   const backend = settings.blocks.findLast(({ header: [type] }) => type === 'backend' || type === 'cloud');
   const type = backend === undefined ? 'local' : (backend.header[1] ?? 'remote');
   const declared = mergeBodies(backend ? [backend, ...blocksOf(backend, 'workspaces')] : []);
+  return { type, config: attributesOf(declared, scope) };
+}
+
+function withLineSettings(files: CommittedFiles, params: Params, { type, config }: Backend): Backend {
   const parts = [params['backend_config'] ?? []].flat().map((part) => settingsOf(files, params.path, part));
-  return { type, config: lastOf([attributesOf(declared, scope), ...parts]) };
+  return { type, config: lastOf([config, ...parts]) };
 }
 
 /** Warns if a backend that needs a bucket gets none from its block or the line. */
-export function bucketNotes(files: Repository, params: Params): string[] {
+export function bucketNotes(files: CommittedFiles, params: Params): string[] {
   const body = moduleBody(files, params.path);
-  const { type, config } = backendOf(files, params, body, scopeOf(files, params, body));
+  const { type = '', config } = withLineSettings(files, params, backendOf(body, scopeOf(files, params, body)));
   return ['s3', 'gcs'].includes(type) && config('bucket') === undefined
     ? [`Its ${type} backend names no bucket. Set \`backend_config\`.`]
     : [];
 }
 
-function ownKeys(files: Repository, params: Params, body: Body, scope: Scope): string[] {
-  const { type, config } = backendOf(files, params, body, scope);
+/** The keys of the state that a backend selects, once the line has completed it. */
+export function stateKeys(files: CommittedFiles, params: Params, backend: Backend): string[] {
+  const { type, config } = withLineSettings(files, params, backend);
   return [
     stateKey(params.path, type, config, String(params['workspace'] ?? 'default')) ?? unknownState,
     bucketKey(config),
@@ -134,7 +144,7 @@ function stateKey(folder: string, type: string | undefined, config: Lookup, work
   return `state:${type} ${values.map((value) => value?.replace(/\/$/, '')).join(' ')} ${workspace}`;
 }
 
-function scopeOf(files: Repository, params: Params, body: Body): Scope {
+function scopeOf(files: CommittedFiles, params: Params, body: Body): Scope {
   const names = files.folders.get(params.path) ?? [];
   const sources = [
     ...names.filter((name) => /^terraform\.tfvars(?:\.json)?$/.test(name)),
@@ -150,7 +160,7 @@ function scopeOf(files: Repository, params: Params, body: Body): Scope {
 }
 
 /** @param source a map, or the name of a file of settings. */
-export function settingsOf(files: Repository, folder: string, source: unknown): Lookup {
+export function settingsOf(files: CommittedFiles, folder: string, source: unknown): Lookup {
   if (isPlainMap(source)) return (name) => (Object.hasOwn(source, name) ? String(source[name]) : undefined);
   const path = posix.join(folder, String(source));
   const text = path.startsWith('../') ? undefined : files.read(path);

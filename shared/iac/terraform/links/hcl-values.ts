@@ -1,6 +1,6 @@
 /** Evaluates the simple expressions that name other stacks. Anything else is `undefined`; nothing is run. */
 import { posix } from 'node:path';
-import { type Body, blocksOf, constantOf, type Entry, type Expression, mergeBodies } from '../../../hcl/syntax.ts';
+import { type Body, blocksOf, constantOf, type Entry, type Expression, mergeBodies } from '../../hcl/syntax.ts';
 
 /** Maps are functions, so that only the entries in use are evaluated. Numbers and booleans are text. */
 export type Value = string | readonly Value[] | Lookup | undefined;

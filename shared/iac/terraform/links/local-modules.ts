@@ -1,12 +1,12 @@
 /** Follows a configuration's calls of local modules, with the values that each call passes. */
 
 import { posix } from 'node:path';
-import type { Repository } from '../../../definition/detection.ts';
-import { localSourcePath } from '../../../hcl/module-source.ts';
-import { parseHcl } from '../../../hcl/parse.ts';
-import { type Block, type Body, blocksOf, mergeBodies, outlineOf } from '../../../hcl/syntax.ts';
-import { isConfigurationFile, overridesLast } from '../../configuration/declarations.ts';
-import { attributesOf, defaultsOf, lastOf, type Scope, textOf, withLocals } from './hcl-values.ts';
+import type { CommittedFiles } from '../../definition/detection.ts';
+import { localSourcePath } from '../../hcl/module-source.ts';
+import { parseHcl } from '../../hcl/parse.ts';
+import { type Block, type Body, blocksOf, mergeBodies, outlineOf } from '../../hcl/syntax.ts';
+import { isConfigurationFile, overridesLast } from '../configuration/declarations.ts';
+import { attributesOf, defaultsOf, lastOf, type Scope, textOf, withLocals } from '../links/hcl-values.ts';
 
 export interface ModuleCall {
   /** Such as `module.net.module.lookup.`, or empty for the root. */
@@ -19,9 +19,9 @@ export interface ModuleCall {
 }
 
 /** Many roots call the same modules. */
-const parsed = new WeakMap<Repository, Map<string, Body>>();
+const parsed = new WeakMap<CommittedFiles, Map<string, Body>>();
 
-export function moduleBody(files: Repository, folder: string): Body {
+export function moduleBody(files: CommittedFiles, folder: string): Body {
   const bodies = parsed.get(files) ?? new Map<string, Body>();
   const parse = (name: string): Body => parseHcl(name, files.read(folder, name) ?? '');
   const body =
@@ -47,7 +47,7 @@ export function instancesIn(call: ModuleCall, ...kind: string[]): Instance[] {
 
 /** The local folders that a block's `source` names, or could name if it is computed. */
 export function sourcesOf(
-  files: Repository,
+  files: CommittedFiles,
   block: Pick<Body, 'attributes'>,
   scope: Scope,
   resolve: (path: string) => string,
@@ -69,7 +69,7 @@ export function sourcesOf(
 const maxCalls = 500;
 
 /** The root, and each call of a local module below it. */
-export function moduleCalls(files: Repository, root: ModuleCall): ModuleCall[] {
+export function moduleCalls(files: CommittedFiles, root: ModuleCall): ModuleCall[] {
   const calls = [root];
   const readWithoutValues = new Set<string>();
   for (const caller of calls)

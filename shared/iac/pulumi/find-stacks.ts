@@ -1,9 +1,9 @@
 /** Pulumi stacks, and the stack references in their programs. Programs are searched as text, in any language. */
 
 import { posix } from 'node:path';
-import { foldersUp } from '../../checkout/tree.ts';
-import type { Dependency, FoundStack, PlacedStack, Repository } from '../../definition/detection.ts';
-import { type Detection, samples } from '../../definition/detection.ts';
+import { foldersUp } from '../checkout/tree.ts';
+import type { CommittedFiles, Dependency, FoundStack, LinkFinder, PlacedStack } from '../definition/detection.ts';
+import { type Detection, samples } from '../definition/detection.ts';
 
 const projectFile = /^Pulumi\.(?:ya?ml|json)$/;
 const programFile = /\.(?:[cm]?[jt]s|py|go|cs|fs|java)$|^(?:Pulumi|Main)\.ya?ml$/;
@@ -20,12 +20,22 @@ const isProject = (names: readonly string[]): boolean => names.some((name) => pr
 
 export const detection: Detection = { isProject, find: (files) => ({ stacks: pulumiStacks(files), notes: [] }) };
 
-function settingOf({ folders, read }: Repository, path: string, key: string): string | undefined {
+/** A stack without a settings file is taken to read what the project's first one does. */
+export const findLinks: LinkFinder = (files) => {
+  const projects = Map.groupBy(pulumiStacks(files), ({ params }) => params.path);
+  return ({ root }) => {
+    const [stacks = [], stack] = [projects.get(root.path), posix.basename(root.stack ?? '')];
+    const { keys = [], dependencies = [] } = stacks.find(({ params }) => params['stack'] === stack) ?? stacks[0] ?? {};
+    return { params: { path: root.path, stack }, keys, dependencies };
+  };
+};
+
+function settingOf({ folders, read }: CommittedFiles, path: string, key: string): string | undefined {
   const text = read(path, folders.get(path)?.find((name) => projectFile.test(name)) ?? '') ?? '';
   return new RegExp(`(?:^${key}|"${key}")\\s*:\\s*["']?([^\\s"',]+)`, 'm').exec(text)?.[1];
 }
 
-function pulumiStacks(files: Repository): FoundStack[] {
+function pulumiStacks(files: CommittedFiles): FoundStack[] {
   const projects = [...files.folders].flatMap(([path, names]) =>
     isProject(names) && !samples.test(posix.relative(files.start, path)) ? [path] : [],
   );
@@ -56,13 +66,13 @@ function pulumiStacks(files: Repository): FoundStack[] {
   });
 }
 
-const programFiles = ({ folders }: Repository): string[] =>
+const programFiles = ({ folders }: CommittedFiles): string[] =>
   [...folders].flatMap(([folder, names]) =>
     names.filter((name) => programFile.test(name) && !testFile.test(name)).map((name) => posix.join(folder, name)),
   );
 
 /** A program's text without comment rows. One that is too large to search is generated, so it needs no note. */
-function codeOf({ readExactly }: Repository, file: string): string {
+function codeOf({ readExactly }: CommittedFiles, file: string): string {
   const read = readExactly(file, 2 ** 20) ?? { text: '' };
   return ('text' in read ? read.text : (read.ascii ?? '')).replace(/^[ \t]*(?:#|\/\/|\/?\*).*/gm, '');
 }
@@ -73,7 +83,7 @@ interface ProjectNames {
   heldBy(constant: string): string | undefined;
 }
 
-function projectNames(files: Repository, names: ReadonlySet<string>, sources: readonly string[]): ProjectNames {
+function projectNames(files: CommittedFiles, names: ReadonlySet<string>, sources: readonly string[]): ProjectNames {
   let constants: Map<string | undefined, RegExpExecArray[]> | undefined;
   const definitions = (file: string): RegExpExecArray[] =>
     [...codeOf(files, file).matchAll(/\b(\w+)(?:: *\w+)? *:?= *["']([\w.-]+)["']/g)].filter(([, , name = '']) =>
@@ -91,7 +101,7 @@ function projectNames(files: Repository, names: ReadonlySet<string>, sources: re
 
 const literalsIn = (text: string): string[] => [...text.matchAll(literal)].map((match) => match.slice(1).join(''));
 
-function referencesIn(files: Repository, file: string, known: ProjectNames): Dependency[] {
+function referencesIn(files: CommittedFiles, file: string, known: ProjectNames): Dependency[] {
   const code = codeOf(files, file);
   if (!/stack_?ref/i.test(code)) return [];
   return [...code.matchAll(call), ...code.matchAll(resource)].flatMap(([, args = '']) => {
