@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { isSkippedStack, type LineReport, type RunReport } from '../../../../shared/model/run/report.ts';
 import type { RunWithRequest } from '../../../../shared/model/run/run.ts';
+import { renderMergeSection } from '../../../../shared/render/github/merge-section.ts';
 import { renderTerminal } from '../../../../shared/render/terminal/terminal.ts';
 import { openChain } from '../../../../test/support/harness/chain.ts';
 import { createHarness } from '../../../../test/support/harness/harness.ts';
@@ -237,5 +238,29 @@ describe.skipIf(isMissing)('a merge preview with Terragrunt', () => {
     await decideOn(harness, run as RunWithRequest, 'ann', 'approve');
     await harness.quiet();
     expect((await merge()).outcome).toBe('complete');
+  });
+});
+
+describe.skipIf(isMissing)('a root that reads a unit’s state without `depends_on`', () => {
+  it('is named in the comment of a pull request that changes the unit’s output', async () => {
+    const { folder, release, preview, line, root, reads } = open('terraform');
+    const files = (cidr: string) => ({
+      'infra/root.hcl': `remote_state {
+        backend = "local"
+        generate = { path = "backend.tf", if_exists = "overwrite" }
+        config = { path = "${folder}/\${path_relative_to_include()}.tfstate" }
+      }`,
+      'infra/net/terragrunt.hcl': 'include "root" { path = find_in_parent_folders("root.hcl") }',
+      'infra/net/main.tf': output('cidr', `"${cidr}"`),
+      ...root('app', reads('net'), uses('a', of('net', 'cidr'))),
+    });
+    const lines = (after: string[]) => [
+      line('net', [], { tool: 'terragrunt' }),
+      line('app', after, { when_changed: true }),
+    ];
+    await release(lines(['net']), files('/16'));
+    const { title, text } = renderMergeSection((await preview(lines([]), files('/17'))).report, 60_000);
+    expect(title).toMatch(/^Partly planned/);
+    expect(text).toContain('Line app reads the state of line net');
   });
 });
