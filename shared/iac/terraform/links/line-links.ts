@@ -1,5 +1,6 @@
 /** What the line of a root or a unit reads of other stacks, and the names by which they read it. */
 
+import type { PlanValue } from '../../../model/config/plan.ts';
 import type { Dependency, FoundStack, LinkFinder } from '../../definition/detection.ts';
 import { statesOf } from './remote-states.ts';
 import { orderOnly, stateKeysOfUnit, terragruntUnits, unitAt } from './terragrunt-units.ts';
@@ -11,7 +12,7 @@ const paramsOf = ({ root, variables, backendConfig = [] }: Line): FoundStack['pa
   workspace: root.stack ?? 'default',
   var_files: root.varFiles,
   variables,
-  backend_config: backendConfig,
+  backend_config: backendConfig as PlanValue,
 });
 
 export const rootLinks: LinkFinder = (files) => (line) => {
