@@ -33,7 +33,7 @@ export interface Masking {
 /** What learns the secrets and the names in a tool's document. */
 export type Marker = Pick<Masking, 'mark' | 'publish'>;
 
-/** `part`: in a map, and under no credential's name. */
+/** Where a value stands in a secret: on its own, under an ordinary key of a map, or under a key such as `password`. */
 type Place = 'whole' | 'part' | 'credential';
 
 const placeholder = '[REDACTED]';

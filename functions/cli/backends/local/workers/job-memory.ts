@@ -23,7 +23,7 @@ export function memoryIn(environment: Context['environment']): number | undefine
   return bytes;
 }
 
-/** A wake is put off if the worker that was refused still holds the line's claim, and the line's own next poll is far off. */
+/** A waiting line is woken twice: the first wake has no effect while the worker that was refused memory still holds the line. */
 const secondWakeMs = 2000;
 
 const idOf = ({ run, order }: JobLine): string => JSON.stringify({ run, order });
