@@ -37,6 +37,8 @@ export interface PlanSection {
 /** Whether the section shows a run or a preview that still waits. */
 export const showsWait = (section: Pick<PlanSection, 'glyph'> | undefined): boolean => section?.glyph === '⏳';
 
+export const showsRemoval = ({ glyph }: Pick<PlanSection, 'glyph'>): boolean => glyph === '🗑️';
+
 const markers: Readonly<Record<CommentTopic, typeof commentMarker>> = {
   result: commentMarker,
   merge: mergeCommentMarker,

@@ -11,7 +11,7 @@ import { reportedDecisions } from '../../model/run/reported-decisions.ts';
 import { isDashboardRun, isRechecking, type Run, runAddress, runScope } from '../../model/run/run.ts';
 import type { ConsumedApproval } from '../../model/run/run-approval.ts';
 import { MAX_CHECK_TEXT_BYTES, renderInProgress, renderQueued } from '../../render/github/check.ts';
-import { type CommentTopic, renderPlanSection, showsWait } from '../../render/github/plans-comment.ts';
+import { type CommentTopic, renderPlanSection, showsRemoval } from '../../render/github/plans-comment.ts';
 import { checkWaitText, checkWaitTitle } from '../../render/text/approval/check-wait.ts';
 import { message, plain, prose } from '../../render/text/escape.ts';
 import { lockWaits, memoryWait } from '../../render/text/run/lock-waits.ts';
@@ -134,15 +134,16 @@ async function showComment(ports: Ports, run: Run, report: RunReport): Promise<b
   return tryPublish(ports, run, async () => {
     if (report.kind === 'prune') return show(run.pullRequest ?? (await pullRequestOfPrune(ports, run)), 'prune');
     await commentOnMergedPullRequest(ports, run, report);
-    if (!hasNothingToReport(report) || (await endsShownWait(ports, run, report))) await show(run.pullRequest, 'result');
+    if (!hasNothingToReport(report) || (await endsShownPreview(ports, run, report)))
+      await show(run.pullRequest, 'result');
   });
 }
 
-/** A removal that finds nothing still ends the waiting run, whose comment would go on offering its steps. */
-async function endsShownWait(ports: Ports, run: Run, { status }: RunReport): Promise<boolean> {
+/** A removal that finds nothing still replaces the preview's result, which would go on offering its steps. */
+async function endsShownPreview(ports: Ports, run: Run, { status }: RunReport): Promise<boolean> {
   if (status !== 'complete' || run.pullRequest === undefined) return false;
   const stored = await readSection(ports, placeOf(run, run.pullRequest, 'result'), run.plan.name);
-  return showsWait(stored?.section);
+  return stored !== undefined && !showsRemoval(stored.section);
 }
 
 /** A GitHub user's prune on the default branch is answered on the pull request that merged its commit. */
