@@ -160,8 +160,6 @@ function blocksOf(report: ReadReport): Block[] {
 /** Why a merge has no report to show. */
 export type MergeNotice =
   | { readonly is: 'planning' }
-  /** The target's commit is no longer the pull request's head. */
-  | { readonly is: 'outdated'; readonly head: string }
   /** @param how Markdown that says how to get a plan. */
   | { readonly is: 'unplanned'; readonly how: string }
   /** The release would be refused before it plans anything. The problems must be masked. */
@@ -178,10 +176,6 @@ export function renderMergeNotice(target: MergeTarget, notice: MergeNotice, long
   switch (notice.is) {
     case 'planning':
       return say('planning', 'Not planned yet', `The plan for commit ${commit} will appear here.`);
-    case 'outdated': {
-      const head = code(notice.head.slice(0, 7));
-      return say('planning', 'Not planned yet', `Commit ${head} has no plan yet. The last one was for ${commit}.`);
-    }
     case 'unplanned':
       return say('unplanned', 'Not planned', notice.how);
     case 'failed': {

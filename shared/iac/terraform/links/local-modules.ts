@@ -6,7 +6,7 @@ import { localSourcePath } from '../../hcl/module-source.ts';
 import { parseHcl } from '../../hcl/parse.ts';
 import { type Block, type Body, blocksOf, mergeBodies, outlineOf } from '../../hcl/syntax.ts';
 import { isConfigurationFile, overridesLast } from '../configuration/declarations.ts';
-import { attributesOf, defaultsOf, lastOf, type Scope, textOf, withLocals } from '../links/hcl-values.ts';
+import { attributesOf, defaultsOf, lastOf, type Scope, textOf, withLocals } from './hcl-values.ts';
 
 export interface ModuleCall {
   /** Such as `module.net.module.lookup.`, or empty for the root. */

@@ -15,8 +15,8 @@ import {
   type Scope,
   textOf,
   withLocals,
-} from '../links/hcl-values.ts';
-import { instancesIn, type ModuleCall, moduleBody, moduleCalls } from '../links/local-modules.ts';
+} from './hcl-values.ts';
+import { instancesIn, type ModuleCall, moduleBody, moduleCalls } from './local-modules.ts';
 
 /** For each backend, the settings that select a state in its bucket. Roles and regions may differ for a reader. */
 const locations = new Map(

@@ -17,18 +17,9 @@ import {
   outlineOf,
 } from '../../hcl/syntax.ts';
 import { isConfigurationFile } from '../configuration/declarations.ts';
-import {
-  attributesOf,
-  itemsOf,
-  literals,
-  member,
-  type Scope,
-  textOf,
-  type Value,
-  withLocals,
-} from '../links/hcl-values.ts';
-import { moduleBody, sourcesOf } from '../links/local-modules.ts';
-import { stateKeys, statesReadBy, unknownState } from '../links/remote-states.ts';
+import { attributesOf, itemsOf, literals, member, type Scope, textOf, type Value, withLocals } from './hcl-values.ts';
+import { moduleBody, sourcesOf } from './local-modules.ts';
+import { stateKeys, statesReadBy, unknownState } from './remote-states.ts';
 
 const unitFile = 'terragrunt.hcl';
 const stackFile = 'terragrunt.stack.hcl';
