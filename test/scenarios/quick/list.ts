@@ -176,6 +176,7 @@ export const quickGroups = {
     'stacks/role-refused.yaml',
     'stacks/state-not-moved.yaml',
     'stacks/tool-missing.yaml',
+    'stacks/undeclared-reader.yaml',
     'supabase/scoped-token.yaml',
     'supabase/shared-list.yaml',
     'vercel/promote-queued.yaml',
