@@ -135,15 +135,19 @@ function lineDiff(before: readonly string[], after: readonly string[]): string[]
   ];
 }
 
-/** Selects the values of a change that comments, checks and Slack may show under the policy, and records why the others are withheld. */
+/**
+ * Selects the values of a change that comments, checks and Slack may show under the policy, and records why the others are withheld.
+ * @param settled paths of the change at which the resource has the new value already.
+ */
 export function publicValues(
   { type, paths }: Pick<StackChange, 'type' | 'paths'>,
   values: ResourceValues,
   show: readonly ShowPattern[],
   mask: Mask,
+  settled: readonly string[] = [],
 ): Pick<StackChange, 'shown' | 'withheld'> {
   const leaves = attributeDiffs(values)
-    .filter(({ changed }) => changed)
+    .filter(({ changed, segments }) => changed || settled.some((path) => isWithin(formatAttributePath(segments), path)))
     .map((leaf) => ({ ...leaf, path: formatAttributePath(leaf.segments), listed: mayShow(show, type, leaf.segments) }));
   // If the policy shows only part of a new block, list the other attribute names too, or the block would look complete.
   const expanded = paths.filter((parent) => leaves.some(({ path, listed }) => listed && isWithin(path, parent)));

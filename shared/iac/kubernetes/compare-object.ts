@@ -137,7 +137,7 @@ export const valuesOf = ({ before, after, live, previous, desired, validated }: 
  * the object does not invalidate an approval.
  */
 export function changeOf(object: Comparison, { key, show, mask, maskPath }: ChangeContext): StackChange {
-  const { address, kind, actions, changed, overwritten = [], before, desired, validated } = object;
+  const { address, kind, actions, changed, overwritten = [], before, after, desired, validated } = object;
   const change = {
     address,
     type: kind,
@@ -153,7 +153,9 @@ export function changeOf(object: Comparison, { key, show, mask, maskPath }: Chan
     ...(onlyRevertsDrift(object) && ({ putsBack: true } as const)),
     ...(desired && !validated && ({ unvalidated: true } as const)),
   };
-  return { ...change, ...publicValues(change, valuesOf(object), show, mask) };
+  // Only the declaration changes if someone has set its new values by hand.
+  const settled = jsonEquals(before, after) ? change.paths : [];
+  return { ...change, ...publicValues(change, valuesOf(object), show, mask, settled) };
 }
 
 function onlyRevertsDrift({ previous, desired, live, edits, isUnreadable }: Comparison): boolean {

@@ -217,3 +217,9 @@ describe('an object without one fixed address', () => {
     expect(() => rejectAmbiguousObjects(objects)).toThrow(expect.objectContaining({ failure }));
   });
 });
+
+it('shows the value of an edit that the declaration has caught up with', () => {
+  const scaler = (maxReplicas: number) => object('HorizontalPodAutoscaler', 'api', { spec: { maxReplicas } });
+  const { changes } = described([{ previous: scaler(6), desired: scaler(20), live: scaler(20) }]);
+  expect(changes).toMatchObject([{ shown: [{ path: 'spec.maxReplicas', before: 20, after: 20 }] }]);
+});
