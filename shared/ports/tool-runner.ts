@@ -34,6 +34,8 @@ export interface MemoryNeed {
   readonly own: string;
   /** The same for jobs that probably need as much. */
   readonly alike: string;
+  /** It may run programs that those jobs did not, as an apply runs provisioners. Their peaks cannot lower its guess. */
+  readonly mayRunMore?: true | undefined;
 }
 
 /** A line of a run, by its position in the plan file. It has one job at a time. */

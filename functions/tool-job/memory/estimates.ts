@@ -70,7 +70,8 @@ export function createEstimates(store: CacheStore): Estimates {
       const known = keysOf(need).find((key) => stored.has(key) || finished.has(key));
       const peak = known ? Math.max(stored.get(known) ?? 0, seen.get(known) ?? 0) : (heaviest.get(need.weight) ?? 0);
       const measured = withMargin(peak);
-      return { measured, expected: known ? measured : Math.max(measured, guesses[need.weight]) };
+      const isReliable = known === need.own || (known !== undefined && !need.mayRunMore);
+      return { measured, expected: isReliable ? measured : Math.max(measured, guesses[need.weight]) };
     },
     learn(need, peak) {
       const isNews = (key: string): boolean => key === need.own || !finished.has(key) || peak >= (seen.get(key) ?? 0);

@@ -116,6 +116,13 @@ describe('a finished job', () => {
     expect([await offer('local', 10), await offer('aws', 10)]).toEqual([10, 2]);
   });
 
+  test('cannot lower the guess for a job that may run more programs, until that one has run', async () => {
+    const { gate, run, needOf } = fixture({ budget: 2000 });
+    const admit = (id: string) => gate.admit(id, { ...needOf(id, 'heavy'), mayRunMore: true });
+    await run('build', 50, true, 1);
+    expect([await admit('build2'), await admit('build3'), await admit('build1')]).toEqual([true, false, true]);
+  });
+
   test('tells nothing if it failed, or could not be measured', async () => {
     for (const isBlind of [false, true]) {
       const { offer, run, stored } = fixture({ budget: 4000, isBlind });

@@ -85,6 +85,16 @@ test('jobs are alike if they load the same providers, and their names tell nothi
   expect(new Set(needs.map((need) => memoryNeed.parse(need).own)).size).toBe(3);
 });
 
+test('the apply of a root with a provisioner may need more than its plan', async () => {
+  const { harness } = createStackHarness({ timing: deployedTiming });
+  const { asked } = withoutMemory(harness);
+  const bodies = { a: 'provisioner "local-exec" {}', b: '' };
+  for (const [id, body] of Object.entries(bodies))
+    harness.code.commit(commitOf('one'), `infra/${id}/main.tf`, `resource "terraform_data" "x" {\n${body}\n}`);
+  await opened(harness, roots('a', 'b'));
+  expect([0, 1].map((order) => memoryNeed.parse(asked.get(order)).mayRunMore)).toEqual([true, undefined]);
+});
+
 describe('in a shared build that has memory for one job', () => {
   async function crowded() {
     const stacks = createStackHarness({ timing: deployedTiming });

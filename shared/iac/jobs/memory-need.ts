@@ -13,6 +13,7 @@ export const memoryNeed = z.object({
   weight: z.enum(jobWeights),
   own: name,
   alike: name,
+  mayRunMore: z.literal(true).optional(),
 }) satisfies z.ZodType<MemoryNeed>;
 
 /** For a job that an earlier version has put on a build's list. */

@@ -12,9 +12,10 @@ import { noteMemoryWait } from './lock-wait.ts';
 /** Stacks that load the same programs are alike. Any other line is like itself only, until it is edited. */
 export function memoryNeedOfLine({ ports, run }: StackContext, { spec }: RunLine, purpose: ToolPurpose): MemoryNeed {
   const line = canonicalJson([spec.id, spec.params]);
-  const { weight, digest = line } = programsOf(spec);
-  const alike = `${spec.adapter} ${spec.op} ${digest}`;
-  return memoryNeedOf(ports.keys.sealing, run, { weight, own: `${purpose} ${line}`, alike });
+  const { weight, digest } = programsOf(spec);
+  const alike = `${spec.adapter} ${spec.op} ${digest ?? line}`;
+  const need = memoryNeedOf(ports.keys.sealing, run, { weight, own: `${purpose} ${line}`, alike });
+  return digest === undefined && purpose === 'apply' ? { ...need, mayRunMore: true } : need;
 }
 
 function programsOf(spec: LineSpec): StackPrograms {
