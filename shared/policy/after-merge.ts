@@ -1,6 +1,9 @@
 /** Limits what a pull request's unreviewed plan file may read in environments that are applied only after the merge. */
-import type { ActiveLine } from '../model/config/plan.ts';
+import type { ActiveLine, Params } from '../model/config/plan.ts';
 import type { Policy } from '../model/config/policy.ts';
+import type { StackOp } from '../model/op/kinds.ts';
+import type { StackSettings } from '../model/run/lines/stack-job.ts';
+import { secretsIn } from '../plan/references.ts';
 import { type EventRun, environmentPolicy, runsFor } from './policy.ts';
 
 /** Requires `read_credentials` or `plan_on_pull_request`. */
@@ -37,7 +40,8 @@ export function deferralReason(
   if (isStack && !planOnPullRequest) return 'planning it would run code from the pull request';
   const callsHttp = line.adapter === 'http' || (line.adapter === 'manual' && line.params['verify'] !== undefined);
   if (callsHttp && !planOnPullRequest) return 'it calls a URL chosen by the pull request';
-  if (line.secrets.some((address) => readSecrets[address] === undefined)) return 'it uses a secret';
+  if (line.secrets.some((address) => readSecrets[address] === undefined))
+    return isStack ? 'it uses a secret that has no stand-in in `read_secrets`' : 'it uses a secret';
   // Such a line writes the secret itself, so its plan would only ever show the stand-in replacing it.
   if (!isStack && line.secrets.some((address) => readSecrets[address] !== address))
     return 'it uses a secret, whose stand-in would appear as a change';
@@ -48,11 +52,20 @@ export function deferralReason(
 /**
  * The inputs of a stack that have another value in a merge preview than in the release, or none. The tool's credentials
  * do not count: they select who reads, not what is planned.
- * @param secrets the addresses in the line's parameters.
  */
-export function inexactInputs(policy: Policy, environment: string, secrets: readonly string[]): string[] {
+export function inexactInputs(
+  policy: Policy,
+  environment: string,
+  { credentialParams = [], variablePrefix }: StackOp,
+  params: Params,
+): Pick<StackSettings, 'inexact' | 'unset'> {
   const { readSecrets = {}, stacks } = environmentPolicy(policy, environment);
-  const variables = Object.entries(stacks?.secrets ?? {}).filter(([name]) => name.startsWith('TF_VAR_'));
-  const inputs = new Set([...secrets, ...variables.map(([, address]) => address)]);
-  return [...inputs].filter((address) => readSecrets[address] !== address);
+  const variables = Object.entries(stacks?.secrets ?? {}).flatMap(([name, address]) =>
+    variablePrefix && name.startsWith(variablePrefix) ? [[name.slice(variablePrefix.length), address] as const] : [],
+  );
+  const inputParams = Object.entries(params).filter(([name]) => !credentialParams.includes(name));
+  const inputs = new Set([...secretsIn(Object.fromEntries(inputParams)), ...variables.map(([, address]) => address)]);
+  const inexact = [...inputs].filter((address) => readSecrets[address] !== address);
+  const unset = variables.filter(([, address]) => readSecrets[address] === undefined);
+  return { ...(inexact.length > 0 && { inexact }), ...(unset.length > 0 && { unset: Object.fromEntries(unset) }) };
 }

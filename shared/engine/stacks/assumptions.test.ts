@@ -80,6 +80,18 @@ test('a tool that cannot take new outputs says that it saw today’s', async () 
   expect([conclusion, report.lines[1]?.upstream]).toEqual(['neutral', { changed: ['net'], today: ['net'] }]);
 });
 
+test('the dependant of a stack that is planned after the merge is planned with today’s values', async () => {
+  const { preview, changing } = open();
+  changing(() => ({}));
+  const net = stackLine('net', { a: { secret: 'env://PASSWORD' } });
+  const { report, run } = await preview([net, stackLine('db', { b: '1' }, { depends_on: ['net'] })]);
+  expect(report.lines).toMatchObject([
+    { status: 'pending', notes: { 'planned after merge': expect.stringContaining('`read_secrets`') } },
+    { status: 'create', upstream: { today: ['net'] } },
+  ]);
+  expect(run.approval.request).toBeUndefined();
+});
+
 test('a line of any kind names the unknown output of a stack', async () => {
   const { preview } = open();
   const net = stackLine('net', { id: '1' }, { outputs: ['id'] });

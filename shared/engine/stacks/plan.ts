@@ -28,6 +28,7 @@ import { shownCommand } from '../../text/shell-quote.ts';
 import type { InspectContext } from '../inspect/ownership/context.ts';
 import { declaredBy } from '../inspect/ownership/declaration.ts';
 import { type OwnershipState, readOwnership } from '../inspect/ownership/ownership.ts';
+import { plannedAfterMerge } from '../kinds/plan-result.ts';
 import { blockedBy, emptyResult } from '../values/job-outcomes.ts';
 import type { RunSecrets } from '../values/run-secrets.ts';
 import { secretInIdentity } from '../values/secret-in-identity.ts';
@@ -55,6 +56,7 @@ import { missingOutputs, storeStackOutputs, wantedOutputs } from './job/outputs.
 import { failureProblem, lostProblem } from './job/problem.ts';
 import { blockedChanges, excludedResult, isOverridable, stackDrift, stackNames, stackResult } from './job/result.ts';
 import { runForPlan, type ToolRunStatus } from './job/run.ts';
+import { whyLacksStandIn } from './job/stand-ins.ts';
 import { checkPlan, findOwnStack } from './state/check-plan.ts';
 import { planAppliedBy } from './state/entry.ts';
 import { withFormerSecrets } from './state/former-secrets.ts';
@@ -149,7 +151,8 @@ async function planBeforeUpstream(
   });
   // mutation-point: upstream.release-waits
   if (!traitsOf(job.run).assumesOutputs) return waiting();
-  if (unapplied.some(({ result }) => result?.status === 'pending'))
+  // A stack that is planned only after the merge may not change at all, so its dependants see it as it is today.
+  if (unapplied.some(({ result }) => result?.status === 'pending' && result.waitingFor !== 'the merge'))
     return waiting({ upstream: upstreamReport(changed, { unknown: pending }) });
   const assumed = await readAssumptions(job, resolved, unapplied, upstream);
   // Nobody applies this plan, so a lock could only make it wait.
@@ -158,7 +161,7 @@ async function planBeforeUpstream(
   const response = await resultOfPlan(job, resolved, ran);
   if ('later' in response || 'lost' in ran || ran.outcome.did === 'applied') return response;
   const { result } = response;
-  if (result.status === 'skipped' || isSkippedStack(result)) return response;
+  if (result.status === 'skipped' || result.waitingFor === 'the merge' || isSkippedStack(result)) return response;
   const gaps = ran.outcome.did === 'planned' ? (ran.outcome.plan.gaps ?? { today: ids }) : ran.outcome.gaps;
   const report = upstreamReport(changed, gaps ?? { unknown: pending });
   if (!result.problem) return { ...response, result: { ...result, upstream: report } };
@@ -204,6 +207,8 @@ async function resultOfPlan(
   const toolResult = await stackResult(ports, at, resolved, outcome);
   if (outcome.did === 'failed') {
     if (outcome.cause === 'excluded') return excludedResult(job, resolved, outcome, toolResult);
+    const lacking = whyLacksStandIn(resolved.given, outcome);
+    if (lacking) return plannedAfterMerge(lacking);
     // In a scan, `blocked` means that the plan failed and `error` that the drift check after it failed.
     const status =
       outcome.cause === 'output-missing' || (isScan(run.kind) && outcome.planned === undefined) ? 'blocked' : 'error';

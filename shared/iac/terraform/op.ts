@@ -118,7 +118,7 @@ export const root: Op<undefined> = {
   // The tool converts decimal text to a declared number, but not `True` or `0x1F`. `variableValues` converts the latter for a whole variable.
   keepsType: ({ path, value, source }) => typeof value === 'boolean' || (path.length > 2 && /^0[xo]/.test(source)),
   outputsFor: (line) => declaredOutputs(line, outputName, 'An output of the root module.'),
-  stack: { readsLive: true, of },
+  stack: { readsLive: true, credentialParams: ['backend_config'], variablePrefix: 'TF_VAR_', of },
 };
 
 function of(given: ResolvedParams): StackLine {

@@ -1,9 +1,9 @@
 /** What follows from the secrets that a user has, in their plan with the review role. */
 import type { ActiveLine } from '../../model/config/plan.ts';
 import type { Policy } from '../../model/config/policy.ts';
+import { stackOpOf } from '../../model/op/line-kind.ts';
 import { unsetReason } from '../../model/run/keyless.ts';
 import type { Run } from '../../model/run/run.ts';
-import { secretsIn } from '../../plan/references.ts';
 import { inexactInputs } from '../../policy/after-merge.ts';
 import { environmentPolicy } from '../../policy/policy.ts';
 import { isStack } from '../../runtime/line-call.ts';
@@ -46,8 +46,15 @@ function nameOf(address: string): string {
 }
 
 /** Marks the inputs of a stack that have a stand-in's value, as a merge preview does. */
-export function withInexactInputs(line: PhaseLine, run: Run, policy: Policy, { replaced }: OwnSecrets): PhaseLine {
-  const inputs = inexactInputs(policy, run.environment, secretsIn(line.spec.params));
-  const inexact = inputs.filter((address) => replaced.includes(address));
+export function withInexactInputs(
+  { registry }: Pick<Ports, 'registry'>,
+  run: Run,
+  line: PhaseLine,
+  policy: Policy,
+  { replaced }: OwnSecrets,
+): PhaseLine {
+  const op = stackOpOf(registry.find(line.spec.adapter, line.spec.op));
+  const inputs = op && inexactInputs(policy, run.environment, op, line.spec.params).inexact;
+  const inexact = inputs?.filter((address) => replaced.includes(address)) ?? [];
   return inexact.length === 0 ? line : withStackSettings(line, { inexact });
 }

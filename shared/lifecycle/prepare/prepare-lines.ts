@@ -169,7 +169,7 @@ export async function prepareLines(
   };
   const withBuilds = lease ? withRedeploys(ports, run, checked) : checked;
   const configured = await throughKinds(withBuilds, (kind, given) => kind.configure(context, given));
-  const marked = own ? configured.map((line) => withInexactInputs(line, run, loaded.policy, own)) : configured;
+  const marked = own ? configured.map((line) => withInexactInputs(ports, run, line, loaded.policy, own)) : configured;
   const {
     lines: sourced,
     archive,

@@ -32,6 +32,10 @@ export interface StackOp {
   readonly readsLive: boolean;
   /** Its stacks are releases in a cluster: they are adopted, reconciled and restored like resources. */
   readonly inCluster?: true;
+  /** The parameters whose secrets select who reads, and not what is planned. */
+  readonly credentialParams?: readonly string[];
+  /** Its tool takes the environment's `<prefix><name>` as the stack's variable `name`. */
+  readonly variablePrefix?: string;
   /** Builds the stack configuration. Pending values are omitted from `variables`; such a line is not planned yet. @throws LockkeeperError PARAM_INVALID. */
   of(params: ResolvedParams): StackLine;
 }

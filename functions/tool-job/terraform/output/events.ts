@@ -10,7 +10,7 @@ export interface ToolDiagnostic {
   readonly summary: string;
   readonly detail: string;
   readonly address?: string;
-  /** The attribute that an object lacks. */
+  /** The attribute that an object lacks, or the variable that has no value. */
   readonly path?: string;
   /** Relative to the folder that the tool ran in. */
   readonly file?: string;
@@ -105,7 +105,7 @@ function parseDiagnostic(value: Json): ToolEvent | undefined {
       severity: textOf(diagnostic, 'severity') === 'warning' ? 'warning' : 'error',
       summary: textOf(diagnostic, 'summary') ?? '',
       detail,
-      ...definedFields({ address, path: missingAttribute(detail) }),
+      ...definedFields({ address, path: missingName(detail) }),
       ...(typeof file === 'string' && typeof line === 'number' ? { file, line } : {}),
     },
   };
@@ -118,8 +118,8 @@ function blockAddress(context = ''): string | undefined {
 }
 
 /** The name is written in the code, so it is no value. */
-const missingAttribute = (detail: string): string | undefined =>
-  /This object does not have an attribute named "([\w-]{1,200})"/.exec(detail)?.[1];
+const missingName = (detail: string): string | undefined =>
+  /(?:This object does not have an attribute named|The root module input variable) "([\w-]{1,200})"/.exec(detail)?.[1];
 
 const terragruntPrefix = /^\d\d:\d\d:\d\d\.\d{3} (?:ERROR {2}|STDERR )(?:\[[^\]\n]*\] )?(?:(?:tofu|terraform): )?/gm;
 
@@ -140,7 +140,7 @@ export function diagnosticsInText(text: string): ToolDiagnostic[] {
       severity: 'error',
       summary: summary.trim(),
       detail,
-      ...definedFields({ path: missingAttribute(detail) }),
+      ...definedFields({ path: missingName(detail) }),
       ...(file === undefined ? {} : { file, line: Number(line) }),
     };
   });

@@ -32,13 +32,14 @@ import { withoutIgnored } from '../../../model/scan/ignored.ts';
 import type { ScannedLine } from '../../../model/scan/scanned-line.ts';
 import type { WorkerPorts } from '../../../runtime/ports.ts';
 import { saveLine } from '../../../store/runs/run-store.ts';
-import { foreignText, listed } from '../../../text/quoted.ts';
+import { foreignText } from '../../../text/quoted.ts';
 import type { InspectContext } from '../../inspect/ownership/context.ts';
 import { emptyResult } from '../../values/job-outcomes.ts';
 import { inStack, stackChanges } from '../changes/effects.ts';
 import { type ResolvedStack, requireToolPorts, stackLabel } from './job.ts';
 import { currentOutputs } from './outputs.ts';
 import { mostAddresses, partialApplyNotes, toolOutputStep } from './problem.ts';
+import { standInWarnings } from './stand-ins.ts';
 
 /** Stores the tool output and returns the fields common to all stack results. */
 export async function stackResult(
@@ -78,13 +79,6 @@ const watchWarnings = ({ watched }: StackSettings): ToolWarning[] =>
   watched && 'reason' in watched
     ? [{ code: 'TOOL_WARNING', message: `\`when_changed\` cannot skip this stack: ${watched.reason}.` }]
     : [];
-
-/** A plan without changes needs no warning: it is right whatever values the stand-ins had. */
-function standInWarnings({ inexact }: StackSettings, plan: Pick<StackPlan, 'changes'> | undefined): Problem[] {
-  if (!inexact || plan?.changes.length === 0) return [];
-  const message = `Planned without the real value of ${listed(inexact)}, so changes to this stack and its dependants may differ after the merge.`;
-  return [{ code: 'SECRET_STAND_IN', message }];
-}
 
 /** Tool output is stored masked and encrypted, for authorized users only. */
 export const storeToolOutput = (

@@ -56,7 +56,7 @@ export const release: Op<undefined> = {
   params,
   valueParams: ['values'],
   defaults: checkChart,
-  stack: { readsLive: true, inCluster: true, of },
+  stack: { readsLive: true, inCluster: true, credentialParams: ['kubeconfig'], of },
 };
 
 function checkChart(given: Params): Params {

@@ -38,7 +38,7 @@ export const manifests: Op<undefined> = {
   name: 'manifests',
   params,
   valueParams: ['images', 'values'],
-  stack: { readsLive: true, inCluster: true, of },
+  stack: { readsLive: true, inCluster: true, credentialParams: ['kubeconfig'], of },
 };
 
 function of(given: ResolvedParams): StackLine {

@@ -13,7 +13,6 @@ import type { StackSettings } from '../../../model/run/lines/stack-job.ts';
 import { traitsOf } from '../../../model/run/purpose/purpose-traits.ts';
 import { notSavedNote } from '../../../model/run/report.ts';
 import type { Run } from '../../../model/run/run.ts';
-import { secretsIn } from '../../../plan/references.ts';
 import { mainScope } from '../../../plan/scope.ts';
 import { inexactInputs } from '../../../policy/after-merge.ts';
 import { environmentPolicy, environmentsIn, isProtected } from '../../../policy/policy.ts';
@@ -102,16 +101,15 @@ export async function withStacks(
     const observed = spec.approved && (last?.result ? planned : given)?.observed;
     const notSaved = spec.approved && last?.result?.notes?.[notSavedNote];
     const targeting = targetingOf(run, spec.id, last);
-    const inexact = traitsOf(run).hasReadOnlyAccess
-      ? inexactInputs(policy, run.environment, secretsIn(spec.params))
-      : [];
+    const op = stackOpOf(ports.registry.find(spec.adapter, spec.op));
+    const inexact = op && traitsOf(run).hasReadOnlyAccess && inexactInputs(policy, run.environment, op, spec.params);
     return {
       spec: {
         ...spec,
         kind: 'stack',
         settings: {
           ...settings,
-          ...(inexact.length > 0 && { inexact }),
+          ...inexact,
           ...(isInCluster(spec) && inCluster),
           ...definedFields({ saved, observed, notSaved, targeting, rollsBack: spec.rollsBack }),
         },

@@ -68,6 +68,8 @@ export interface StackSettings extends ToolMachine {
   readonly releasesAt?: string;
   /** In a merge preview: the addresses of secret inputs whose real values it does not get. */
   readonly inexact?: readonly string[];
+  /** The addresses among those that have no stand-in, by the name of the tool's variable. It stays unset. */
+  readonly unset?: Readonly<Record<string, string>>;
   readonly timeLimitMs: number;
   /** Attributes whose values may be shown: `<type>#<path>`. */
   readonly show: readonly string[];
