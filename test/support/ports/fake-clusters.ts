@@ -6,9 +6,15 @@ import { join } from 'node:path';
 import { unpackSource } from '../../../functions/tool-job/checkout/source.ts';
 import { ToolFailed } from '../../../functions/tool-job/diagnostics/tool-failed.ts';
 import { createToolLog } from '../../../functions/tool-job/diagnostics/tool-log.ts';
-import type { ApplyResult, StackDriver } from '../../../functions/tool-job/stack/driver.ts';
+import {
+  type ApplyResult,
+  readerContext,
+  type StackContext,
+  type StackDriver,
+} from '../../../functions/tool-job/stack/driver.ts';
 import { stackJob } from '../../../functions/tool-job/stack/stack-job.ts';
 import type { DriftFields } from '../../../shared/drift/format/record.ts';
+import { attributesOf } from '../../../shared/drift/readers/parsing/disclose.ts';
 import { decryptObject } from '../../../shared/iac/jobs/encrypted-object.ts';
 import { releaseLocation } from '../../../shared/iac/kubernetes/limits.ts';
 import { sha256 } from '../../../shared/json/sha256.ts';
@@ -178,7 +184,13 @@ function driverOf(work: ToolWork, cluster: FakeCluster, newLineage: () => string
         ...about,
         address: addressOf(one),
         status,
-        ...(status === 'drifted' && { attributes: [{ path: 'data.value', after: live }] }),
+        ...(status === 'drifted' && {
+          attributes: attributesOf(
+            [{ segments: ['data', 'value'], before: value, after: live }],
+            'ConfigMap',
+            readerContext({ work, began: about.observedAt } as StackContext),
+          ),
+        }),
       };
     });
   }
