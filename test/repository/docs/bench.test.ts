@@ -61,6 +61,7 @@ test('the record misses exactly these targets, each a ratio of wall time to anot
     'against Terraform: 5 lines',
     'against Terraform: 200 lines',
     'against Terraform: 1,000 lines',
+    'pull request: later plan',
   ]);
   for (const { measured, budget } of missed) expect(page).toContain(`| ${measured} | ${budget} (missed) |`);
 });
