@@ -8,7 +8,7 @@ import { deadline } from '../../runtime/deadline.ts';
 import { bindLineOp, opOf } from '../../runtime/line-call.ts';
 import type { Ports, WorkerPorts } from '../../runtime/ports.ts';
 import { pausedUntil } from '../../runtime/provider-pause.ts';
-import { isStale } from '../../store/approvals/stale-plans.ts';
+import { isStale, readStaleRecords } from '../../store/approvals/stale-plans.ts';
 import { enterLease } from '../../store/lease/lease.ts';
 import { lockHolder } from '../../store/lease/parent-lock.ts';
 import { createLedgerLine, readLedgerLine } from '../../store/ledger/ledger-line.ts';
@@ -99,9 +99,18 @@ async function skipIfEnding(ports: WorkerPorts, run: Run, line: RunLine): Promis
   // mutation-point: apply.stop-check
   if (run.progress.stopping) return { result: { ...emptyResult, status: 'skipped' } };
   // mutation-point: apply.stale-check
-  if (run.settings.gated && (await isStale(ports, run)) && !(await hasPendingCreate(ports, run, line)))
+  if (run.settings.gated && (await isStale(ports, run)) && !(await mustFinish(ports, run, line)))
     return skipInStaleRound(ports, run, line);
   return undefined;
+}
+
+const mustFinish = async (ports: Pick<Ports, 'table'>, run: Run, line: RunLine): Promise<boolean> =>
+  (await hasPendingCreate(ports, run, line)) || (await waitsForMemoryInStage(ports, run, line));
+
+/** With more memory, the line would have begun before its stage ended. A small machine must not cost further approvals. */
+async function waitsForMemoryInStage(ports: Pick<Ports, 'table'>, run: Run, line: RunLine): Promise<boolean> {
+  if (!line.lockWait?.forMemory) return false;
+  return (await readStaleRecords(ports, run.id)).some(({ round, waited }) => round === run.round && waited);
 }
 
 /** Reports any failed input, because a failure takes precedence over a stale plan (P7). */

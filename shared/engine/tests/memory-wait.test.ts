@@ -1,5 +1,6 @@
 /** Lines whose tool jobs wait for memory: on one machine, as locally, and in a shared build. */
 import { describe, expect, test } from 'vitest';
+import { answer } from '../../../test/support/harness/approvals.ts';
 import { deployedTiming } from '../../../test/support/harness/cloud-harness.ts';
 import { commandLine, createCommandHarness } from '../../../test/support/harness/commands.ts';
 import { pass } from '../../../test/support/harness/deliver-until.ts';
@@ -93,6 +94,23 @@ test('the apply of a root with a provisioner may need more than its plan', async
     harness.code.commit(commitOf('one'), `infra/${id}/main.tf`, `resource "terraform_data" "x" {\n${body}\n}`);
   await opened(harness, roots('a', 'b'));
   expect([0, 1].map((order) => memoryNeed.parse(asked.get(order)).mayRunMore)).toEqual([true, undefined]);
+});
+
+test.each([
+  ['the end of a stage', { depends_on: ['net'] }, 'unchanged'],
+  ['a stale plan', {}, 'create'],
+])('an approved line that waits for memory through %s', async (_cause, link, statusInNextPlan) => {
+  const self = createStackHarness({ timing: deployedTiming });
+  const { harness, runner } = self;
+  harness.pull(7, 'one', [...roots('net'), stackLine('app', { a: '1' }, link), ...roots('other')]);
+  const id = await harness.command({ commit: 'one', environment: 'production', scope: 'main' });
+  await harness.quiet();
+  if (statusInNextPlan === 'create') self.state('infra/app').serial += 1;
+  const freeAt = harness.clock.now() + 5 * minute;
+  runner.tools.reserveMemory = async ({ order }) =>
+    order === 2 && harness.clock.now() < freeAt ? 'too little memory is free' : undefined;
+  expect((await answer(harness, await harness.run(id))).phase).toBe('awaiting');
+  expect((await harness.report(id)).lines.at(-1)?.status).toBe(statusInNextPlan);
 });
 
 describe('in a shared build that has memory for one job', () => {
