@@ -110,4 +110,16 @@ export const allowedDifferences: readonly AllowedDifference[] = [
     fields: ['exit', 'runs', 'checks.*', 'json.*', 'reports*', 'events*'],
     reason: 'After an Instant Rollback, a retry reported a commit as released that was not served. That is drift.',
   },
+  {
+    release: '0.3.0',
+    steps: { 'clusters/merge-preview.yaml': [1] },
+    fields: ['*warnings[SECRET_STAND_IN]'],
+    reason: 'A read-only kubeconfig changes nothing that is planned, so the warning was wrong.',
+  },
+  {
+    release: '0.3.0',
+    steps: { 'review-once/incomplete.yaml': [5] },
+    fields: ['checks.*'],
+    reason: 'A preview that lacks an output must not look complete. A neutral check still passes as a required one.',
+  },
 ];

@@ -10,7 +10,7 @@ const varying: readonly (readonly [RegExp, string])[] = [
   [/\bnpg_[a-z0-9]{16}\b/g, 'npg_<id>'],
   [/-variation-\d+/g, '-variation-<id>'],
   [/127\.0\.0\.1:\d+/g, '<loopback>'],
-  [/\b[0-9a-f]{12,}\b|(?<=-)[0-9a-f]{6}\b/g, '<hash>'],
+  [/\b[0-9a-f]{12,}\b|(?<=-|inherited:)[0-9a-f]{6}\b/g, '<hash>'],
 ];
 
 /**
