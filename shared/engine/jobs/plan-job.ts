@@ -8,10 +8,10 @@ import { bindLineOp } from '../../runtime/line-call.ts';
 import { enterLease } from '../../store/lease/lease.ts';
 import { isUnselectedLine } from '../inspect/dashboard-selection.ts';
 import { lineKindOf } from '../kinds/line-kinds.ts';
-import { plannedAfterMerge, withUnknownOutputs } from '../kinds/plan-result.ts';
+import { withUnknownOutputs } from '../kinds/plan-result.ts';
 import { unresolvedSecret } from '../values/check-inputs.ts';
 import { findFailedInput, readDependencies, resolveLine } from '../values/inputs.ts';
-import { blockedBy, emptyResult, type LineJob } from '../values/job-outcomes.ts';
+import { blockedBy, emptyResult, type LineJob, plannedAfterMerge } from '../values/job-outcomes.ts';
 import { stateInParams } from '../values/state-database.ts';
 
 /** The start that every kind of line shares when it is planned or scanned. It is safe to run twice, so only a rehearsal takes a claim (P1). */

@@ -25,10 +25,6 @@ export async function planWithLedger(job: PlanJob, plan: (job: PlanJob) => Promi
   return refused ? blockedBy(refused) : plan(read);
 }
 
-export const plannedAfterMerge = (why: string): JobOutcome => ({
-  result: { ...emptyResult, status: 'pending', waitingFor: 'the merge', notes: { 'planned after merge': why } },
-});
-
 /** Plans a line whose resource names depend on pending outputs, so live state cannot be read. Approvers see creates with placeholders in the names. */
 export function planWithPendingNames(job: InspectContext, ref: string): JobOutcome {
   if (!needsEffects(job.run)) return { result: { ...emptyResult, status: 'pending', ...waitOf(ref) } };

@@ -27,3 +27,7 @@ export const blockedBy = (problem: Problem): JobOutcome => ({ result: { ...empty
 
 /** Handles one line of a run. */
 export type LineJob = (ports: WorkerPorts, run: Run, line: RunLine, secrets: RunSecrets) => Promise<JobOutcome>;
+
+export const plannedAfterMerge = (why: string): JobOutcome => ({
+  result: { ...emptyResult, status: 'pending', waitingFor: 'the merge', notes: { 'planned after merge': why } },
+});
