@@ -32,7 +32,7 @@ export interface StackOp {
   readonly readsLive: boolean;
   /** Its stacks are releases in a cluster: they are adopted, reconciled and restored like resources. */
   readonly inCluster?: true;
-  /** The parameters whose secrets select who reads, and not what is planned. */
+  /** The parameters whose secrets are credentials, such as `kubeconfig`. A read-only stand-in for one does not change the plan. */
   readonly credentialParams?: readonly string[];
   /** Its tool takes the environment's `<prefix><name>` as the stack's variable `name`. */
   readonly variablePrefix?: string;

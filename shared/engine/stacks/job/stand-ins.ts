@@ -20,7 +20,7 @@ export function standInWarnings(
   return [{ code: 'SECRET_STAND_IN', message: sentences.join(' ') }];
 }
 
-/** Why the line is planned after the merge, if its only errors are variables that the release will set. */
+/** The reason to plan the line after the merge. Undefined unless every error is a required variable whose secret has no stand-in. */
 export function whyLacksStandIn({ unset = {} }: StackSettings, { diagnostics }: ToolFailure): string | undefined {
   const errors = diagnostics.filter(({ severity }) => severity === 'error');
   const addresses = errors.flatMap(({ title, path = '' }) =>

@@ -68,7 +68,7 @@ export interface StackSettings extends ToolMachine {
   readonly releasesAt?: string;
   /** In a merge preview: the addresses of secret inputs whose real values it does not get. */
   readonly inexact?: readonly string[];
-  /** The addresses among those that have no stand-in, by the name of the tool's variable. It stays unset. */
+  /** In a merge preview: the stack's variables that get no value because their secret has no stand-in, each with that secret's address. */
   readonly unset?: Readonly<Record<string, string>>;
   readonly timeLimitMs: number;
   /** Attributes whose values may be shown: `<type>#<path>`. */
