@@ -31,6 +31,17 @@ test('a root that is planned without such a variable says so', async () => {
   ]);
 });
 
+test.each([
+  ['backend_config', []],
+  ['variables', ['SECRET_STAND_IN']],
+])('a stand-in in `%s` gives the warnings %j', async (param, codes) => {
+  const { harness } = createStackHarness();
+  const chain = openChain(harness, { read_secrets: { 'env://TOKEN': 'env://READ_TOKEN' } });
+  const line = stackLine('net', { a: '1' }, { [param]: { password: { secret: 'env://TOKEN' } } });
+  const { report } = await chain.preview([line]);
+  expect([report.lines[0]?.status, report.warnings.map(({ code }) => code)]).toEqual(['create', codes]);
+});
+
 test('a read-only kubeconfig and Terraform’s variables are no inputs of a release, so its preview can be approved', async () => {
   const { harness } = createClusterHarness();
   harness.secrets.set('READER', `${harness.secrets.get('KUBECONFIG')}\n`);

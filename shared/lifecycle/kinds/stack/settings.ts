@@ -7,6 +7,7 @@ import type { ClusterLimits, ReservedNamespace } from '../../../model/config/clu
 import type { Policy } from '../../../model/config/policy.ts';
 import { asStackSpec, stackEntriesIn, stackJobOf } from '../../../model/kinds/stack.ts';
 import type { StackEntry } from '../../../model/ledger/stack-entry.ts';
+import type { StackOp } from '../../../model/op/kinds.ts';
 import { stackOpOf } from '../../../model/op/line-kind.ts';
 import type { LineSpec } from '../../../model/run/lines/line-spec.ts';
 import type { StackSettings } from '../../../model/run/lines/stack-job.ts';
@@ -83,9 +84,8 @@ export async function withStacks(
     ...(isProtected(policy, run.environment) && ({ isProtected: true } as const)),
   };
   const [earlier] = await together([readRunLines(ports.table, run.id), listEarlierStacks(ports, run.repository.id)]);
-  const isInCluster = ({ adapter, op }: LineSpec): boolean =>
-    stackOpOf(ports.registry.find(adapter, op))?.inCluster === true;
-  const inCluster = lines.some(({ spec }) => isInCluster(spec)) && {
+  const opOf = ({ adapter, op }: LineSpec): StackOp | undefined => stackOpOf(ports.registry.find(adapter, op));
+  const inCluster = lines.some(({ spec }) => opOf(spec)?.inCluster) && {
     ...(!environmentPolicy(policy, run.environment).drift.hidesWorkloads && ({ showsWorkloads: true } as const)),
     limits: await clusterLimits(ports.table, policy, run),
   };
@@ -101,7 +101,7 @@ export async function withStacks(
     const observed = spec.approved && (last?.result ? planned : given)?.observed;
     const notSaved = spec.approved && last?.result?.notes?.[notSavedNote];
     const targeting = targetingOf(run, spec.id, last);
-    const op = stackOpOf(ports.registry.find(spec.adapter, spec.op));
+    const op = opOf(spec);
     const inexact = op && traitsOf(run).hasReadOnlyAccess && inexactInputs(policy, run.environment, op, spec.params);
     return {
       spec: {
@@ -110,7 +110,7 @@ export async function withStacks(
         settings: {
           ...settings,
           ...inexact,
-          ...(isInCluster(spec) && inCluster),
+          ...(op?.inCluster && inCluster),
           ...definedFields({ saved, observed, notSaved, targeting, rollsBack: spec.rollsBack }),
         },
       },
