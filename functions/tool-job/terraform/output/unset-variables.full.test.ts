@@ -12,7 +12,11 @@ for (const tool of ['terraform', 'tofu', 'terragrunt'])
         'app/terragrunt.hcl': '',
       });
       const outcome = await fixture.job(workOn(source, { tool, root: { path: 'app', varFiles: [] } }));
-      const diagnostics = ['token', 'zone'].map((path) => ({ title: 'No value for required variable', path }));
-      expect(outcome).toMatchObject({ did: 'failed', diagnostics });
+      const expected = ['token', 'zone'].map((path) =>
+        expect.objectContaining({ title: 'No value for required variable', path }),
+      );
+      // OpenTofu lists them in random order.
+      expect(outcome).toMatchObject({ did: 'failed', diagnostics: expect.arrayContaining(expected) });
+      expect(outcome).toHaveProperty('diagnostics.length', 2);
     });
   });
