@@ -13,6 +13,7 @@ import { planFormatPage } from './reference/plan-format-page.ts';
 import { policyPage } from './reference/policy-page.ts';
 import { withLists } from './reference/provider-lists.ts';
 import { providersPageLists } from './reference/providers-page.ts';
+import { recipesPage } from './reference/recipes-page.ts';
 
 const root = new URL('../', import.meta.url);
 /** Generators by output path, relative to the repository root. */
@@ -27,6 +28,7 @@ export const generatedFiles: Readonly<Record<string, () => string>> = {
   ...Object.fromEntries(dashboardPictures.map(({ name, draw }) => [`docs/pictures/dashboard/${name}`, draw])),
   'docs/reference/policy.md': policyPage,
   'docs/reference/providers.md': () => withLists('docs/reference/providers.md', providersPageLists(registry)),
+  'docs/reference/recipes.md': () => recipesPage(registry),
   'docs/reference/runs.md': () => withLists('docs/reference/runs.md'),
   'docs/release.plan.schema.json': () => `${JSON.stringify(planJsonSchema(registry), null, 2)}\n`,
 };

@@ -4,9 +4,7 @@ import type { Adapter } from '../../shared/adapters/definition/adapter.ts';
 import { providerAdapters } from '../../shared/adapters/registry.ts';
 import { defaultTools } from '../../shared/iac/stack-tools.ts';
 import type { Op, OpRegistry } from '../../shared/model/op/op.ts';
-import { listRecipe, type RecipeListing } from '../../shared/plan/catalog/recipe-listing.ts';
 import { builtinRecipes } from '../../shared/plan/recipes/builtin/index.ts';
-import { describeParam } from '../../shared/plan/recipes/example.ts';
 import { unsupportedRecipes } from '../../shared/plan/unsupported.ts';
 import { code, codes, page, table } from './markdown.ts';
 import { recipeChecks, sourceChecks, type TestedAgainst, testedAgainst, testTargets } from './provider-checks.ts';
@@ -80,17 +78,4 @@ export const providersPageLists = (registry: OpRegistry): Lists => ({
   connections: block(table(['Provider', 'Credentials', 'Host'], providerAdapters.map(connectionRow))),
   tested: block(table(['Tested against', 'Meaning'], Object.entries(testTargets)), testedTable(registry)),
   unsupported: codes(unsupportedRecipes),
-  recipes: block(
-    ...[...builtinRecipes].flatMap(([provider, recipe]) => listRecipe(provider, recipe, registry).map(recipeSection)),
-  ),
 });
-
-function recipeSection({ name, summary, host, providers, credentials, outputs, params }: RecipeListing): string {
-  const where = providers === undefined ? `Host: ${code(host)}` : `Needs ${code(`providers: ${providers}`)}`;
-  const rows = Object.entries(params).map(([key, param]) => [code(key), describeParam(param), param.description ?? '']);
-  return page(
-    `### ${code(name)}`,
-    `${summary}\n${where}. Credentials: ${codes(credentials)}. Outputs: ${codes(outputs)}.`,
-    table(['Parameter', 'Type', 'Description'], rows),
-  );
-}
