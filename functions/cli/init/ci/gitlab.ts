@@ -59,9 +59,10 @@ const runAll = (commands: readonly string[]): string[] =>
     ? [...commands]
     : [script(['status=0', ...commands.map((command) => `${command} || status=$?`), 'exit "$status"'])];
 
+/** npm 12 refuses tarball and git URLs without these options. Earlier versions ignore them, or have them as defaults. */
 const installLockkeeper = [
   'prefix=$(mktemp -d)',
-  'npm install --prefix "$prefix" --no-audit --no-fund "$LOCKKEEPER_PACKAGE"',
+  'npm install --prefix "$prefix" --no-audit --no-fund "$LOCKKEEPER_PACKAGE" --allow-remote=all --allow-git=all',
   'export PATH="$prefix/node_modules/.bin:$PATH"',
 ];
 
