@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { spelled } from '../../events/command-spelling.ts';
 import { hintOf } from '../../shared/advice/sentences.ts';
 import { LockkeeperError } from '../../shared/errors/error.ts';
 import { parseCommandLine } from './command-line.ts';
@@ -204,6 +205,40 @@ describe('help', () => {
     expect(rows.length).toBeLessThanOrEqual(24);
     expect(rows.filter((row) => row.length > 80)).toEqual([]);
     expect(rows.filter((row) => /^ {2}[a-z]+( …)? +[A-Z]/.test(row))).toHaveLength(20);
+  });
+
+  it.each(['', 'run', 'aws secrets', 'words', ...Object.keys(commandTable)])('%s is the same as --help', (name) => {
+    const words = name.match(/\S+/g) ?? [];
+    const expected = parse(...words, '--help');
+    expect(expected).toEqual({ text: expect.stringContaining(`Usage: lockkeeper ${spelled(name)}`) });
+    expect(parse('help', ...words)).toEqual(expected);
+    expect(parse('help', spelled(name))).toEqual(expected);
+  });
+
+  it.each([
+    ['--env production help run retry --sim', 'run retry'],
+    ['help destroy --pr 1', 'destroy'],
+    ['help approve 0123456789ab', 'approve'],
+    ['help help', ''],
+    ['help --help', ''],
+  ])('ignores the flags and arguments in `%s`', (line, name) => {
+    expect(parse(...line.split(' '))).toEqual(parse(...(name.match(/\S+/g) ?? []), '--help'));
+  });
+
+  it.each([
+    ['help aply', "Unknown command 'aply' (did you mean `apply`?)."],
+    ['help run rety', "Unknown command 'rety' (did you mean `run retry`?)."],
+    ['help drift reconcil', "Unknown command 'reconcil' (did you mean `drift reconcile`?)."],
+    ['help env retry', "Unknown command 'retry' (did you mean `run retry`?)."],
+    ['help xyzzy', "Unknown command 'xyzzy'."],
+    ['hepl', "Unknown command 'hepl' (did you mean `help`?)."],
+  ])('refuses `%s`', (line, message) => {
+    expect(refusal(...line.split(' '))).toMatchObject({ code: 'USAGE', message });
+  });
+
+  it('is an ordinary value after a flag or a command', () => {
+    expect(parse('--branch', 'help', 'plan')).toHaveProperty('invocation.branch', 'help');
+    expect(parse('exec', '--', 'help')).toHaveProperty('invocation.program', ['help']);
   });
 
   it('of a group lists its commands', () => {

@@ -3,9 +3,9 @@ import { spelled } from '../../events/command-spelling.ts';
 import { type LockkeeperError, usageError } from '../../shared/errors/error.ts';
 import type { CommandSpec } from './command-specs/spec.ts';
 import { buildProgram, isBesideScan } from './command-tree.ts';
-import { findCommandWords } from './command-words.ts';
+import { findCommandWords, findHelpTopic } from './command-words.ts';
 import type { Invocation } from './model/input.ts';
-import { parserError } from './parser-error.ts';
+import { parserError, refuseUnknownTopic } from './parser-error.ts';
 import { refuseSelectors } from './selectors/check.ts';
 
 /** Either a command to run, or help or version text to print. */
@@ -17,6 +17,8 @@ export type CommandLine = { readonly invocation: Invocation } | { readonly text:
  * @throws LockkeeperError USAGE
  */
 export function parseCommandLine(given: readonly string[], version: string, helpHint?: string): CommandLine {
+  const topic = findHelpTopic(given);
+  if (topic) return parseCommandLine([...commandOfTopic(topic, helpHint), '--help'], version, helpHint);
   const { path, alias, argv } = findCommandWords(given);
   let invocation: Invocation | undefined;
   const printed: string[] = [];
@@ -39,10 +41,19 @@ export function parseCommandLine(given: readonly string[], version: string, help
   return { text: printed.join('') };
 }
 
+/** The words of the command that `help` is asked about. @throws LockkeeperError USAGE */
+function commandOfTopic(topic: readonly string[], helpHint: string | undefined): string[] {
+  const { path, argv } = findCommandWords(topic[0] === 'help' ? [] : topic);
+  const words = path.match(/\S+/g) ?? [];
+  refuseUnknownTopic(argv[words.length], path, buildProgram('', path), helpHint);
+  return words;
+}
+
 /** The parser and the words for completing the last word, with an alias before it spelled out. */
 export function toComplete(words: readonly string[]): [program: Command, words: string[]] {
-  const { path, argv } = findCommandWords(words.slice(0, -1));
-  return [buildProgram('', path), [...argv, words.at(-1) ?? '']];
+  const topic = findHelpTopic(words.slice(0, -1));
+  const { path, argv } = findCommandWords(topic ?? words.slice(0, -1));
+  return [buildProgram('', path), [...(topic ? ['help'] : []), ...argv, words.at(-1) ?? '']];
 }
 
 const withSubcommands = (command: Command): Command[] => [command, ...command.commands.flatMap(withSubcommands)];

@@ -42,7 +42,9 @@ export function buildProgram(version: string, typed = '', onCommand?: OnCommand)
     command.action(() => onCommand?.(name, spec, command));
   }
   for (const { commands } of program.commands) (commands as Command[]).sort((a, b) => a.name().localeCompare(b.name()));
-  program.helpInformation = () => overview(program);
+  // For suggestions and completion. `parseCommandLine` turns it into `--help`, and the overview's last row names it.
+  program.command('help').summary('Show the help of a command');
+  program.helpInformation = () => overview(program.commands.filter((command) => command.name() !== 'help'));
   return program;
 }
 
@@ -71,7 +73,7 @@ function showFlags(command: Command, flags: readonly Option[]): void {
 }
 
 /** Fits a terminal of 80 columns and 24 rows. */
-const overview = ({ commands }: Command): string =>
+const overview = (commands: readonly Command[]): string =>
   [
     'Usage: lockkeeper <command> [options]',
     '',
@@ -79,5 +81,5 @@ const overview = ({ commands }: Command): string =>
       (command) => `  ${(command.name() + (command.name() in groups ? ' …' : '')).padEnd(12)}${command.summary()}`,
     ),
     '',
-    'Start with `lockkeeper init`. Add --help to any command for more.\n',
+    'Start with `lockkeeper init`. For more, run `lockkeeper help <command>`.\n',
   ].join('\n');

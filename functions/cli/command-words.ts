@@ -37,6 +37,15 @@ export function findCommandWords(given: readonly string[]): CommandWords {
   return { path, alias, argv };
 }
 
+/** The words after `help`, without flags. Undefined if the arguments name another command. */
+export function findHelpTopic(argv: readonly string[]): string[] | undefined {
+  const takesValue = (word: string | undefined): boolean =>
+    globalOptions.some(({ long, required }) => required && long === word);
+  const [first, ...topic] = argv.filter((word, at) => !word.startsWith('-') && !takesValue(argv[at - 1]));
+  // A quoted topic, such as "run retry", is one argument.
+  return first === 'help' ? topic.flatMap((word) => word.match(/\S+/g) ?? []) : undefined;
+}
+
 /** The `command` of the JSON error envelope, even if the arguments are invalid. */
 export function findCommandName(argv: readonly string[]): string | null {
   const { path, alias = named(path).split(' ')[0] } = findCommandWords(argv);

@@ -23,9 +23,7 @@ export function parserError(error: CommanderError, path: string, program: Comman
       },
       { verb: 'list-secrets', to: 'list them' },
     );
-  const command = path
-    .split(' ')
-    .reduce((parent, name) => parent.commands.find((one) => one.name() === name) ?? parent, program);
+  const command = commandAt(program, path);
   const subcommands = command.commands.map((one) => one.name());
   const hint: string | Step = helpHint ?? { verb: 'help', name: path };
   if (error.code === 'commander.help')
@@ -55,6 +53,20 @@ export function parserError(error: CommanderError, path: string, program: Comman
     hint,
   );
 }
+
+/**
+ * Refuses a word that follows `help <path>` where a subcommand belongs. After other commands, it is an argument.
+ * @throws LockkeeperError USAGE
+ */
+export function refuseUnknownTopic(word: string | undefined, path: string, program: Command, helpHint?: string): void {
+  const subcommands = commandAt(program, path).commands.map((one) => one.name());
+  if (word === undefined || subcommands.length === 0) return;
+  const message = `Unknown command '${word}'${similarCommand(word, path, subcommands)}.`;
+  throw usageError(message, helpHint ?? { verb: 'help', name: path, to: 'list the commands' });
+}
+
+const commandAt = (program: Command, path: string): Command =>
+  path.split(' ').reduce((parent, name) => parent.commands.find((one) => one.name() === name) ?? parent, program);
 
 /** Also finds a command that is in another group, or in none. */
 function similarCommand(word: string, path: string, subcommands: readonly string[]): string {

@@ -32,6 +32,12 @@ it.each([
   ['drift ingest - ', 'words'],
   ['drift ingest -- -', 'files'],
   ['--state-dir=', 'folders'],
+  ['he', 'words help'],
+  ['help app', 'words apply approve'],
+  ['--sim help resource ', 'words adopt forget move prune recreate'],
+  ['help secrets ', 'words list set'],
+  ['help completion ', 'words'],
+  ['help apply --', 'words'],
   ['completion ', 'words bash zsh fish'],
 ])('completes "%s"', (line, expected) => {
   expect(complete(line).join(' ')).toBe(expected);

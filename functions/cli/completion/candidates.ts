@@ -18,8 +18,10 @@ interface Position {
  * a word, a tab and a description. For `--flag=value`, only the value is completed. Installed scripts rely on this format.
  */
 export function completeWords(program: Command, words: readonly string[]): string {
-  const position = words.slice(0, -1).reduce(advance, { command: program, argumentCount: 0 });
-  const candidates = findCandidates(position, words.at(-1) ?? '');
+  const [before, typed] = [words.slice(0, -1), words.at(-1) ?? ''];
+  const isHelp = before[0] === 'help';
+  const position = before.slice(isHelp ? 1 : 0).reduce(advance, { command: program, argumentCount: 0 });
+  const candidates = isHelp ? matching(subcommandsAt(position), typed) : findCandidates(position, typed);
   const lines =
     typeof candidates === 'string' ? [candidates] : ['words', ...candidates.map((candidate) => candidate.join('\t'))];
   return `${lines.join('\n')}\n`;
@@ -41,15 +43,15 @@ function findCandidates({ command, argumentCount, option, optionsEnded }: Positi
     if (flag) return matching(valuesOf(findValueOption(command, flag)), value);
     return matching([...new Map(optionsOf(command).map(({ long = '', description }) => [long, description]))], typed);
   }
-  const subcommands = command
-    .createHelp()
-    .visibleCommands(command)
-    .map((each) => [each.name(), each.summary()] as const);
-  return matching(
-    argumentCount === 0 && subcommands.length > 0 ? subcommands : valuesOf(command.registeredArguments[argumentCount]),
-    typed,
-  );
+  const subcommands = subcommandsAt({ command, argumentCount });
+  return matching(subcommands.length > 0 ? subcommands : valuesOf(command.registeredArguments[argumentCount]), typed);
 }
+
+const subcommandsAt = ({ command, argumentCount }: Position): (readonly [string, string])[] =>
+  (argumentCount === 0 ? command.createHelp().visibleCommands(command) : []).map((each) => [
+    each.name(),
+    each.summary(),
+  ]);
 
 /** The global options, then the command's own, as in its help. */
 const optionsOf = (command: Command): Option[] => [
