@@ -98,7 +98,7 @@ describe('example plans', () => {
     plansUnder(
       'guides/kubernetes.md: Give each pull request a Helm release',
       'guides/kubernetes.md: Apply manifests or a kustomization',
-      'reference/stacks.md: `controller_fields`',
+      'reference/kubernetes.md: `controller_fields`',
       'reference/secrets.md: Helm values',
     ),
   )('$page: $heading', ({ page, body }) =>
@@ -277,7 +277,7 @@ describe('example plans', () => {
       }),
   );
 
-  it.each(plansUnder('reference/stacks.md: Terragrunt Stacks', 'reference/stacks.md: `setup`'))(
+  it.each(plansUnder('reference/terraform.md: Terragrunt Stacks', 'reference/terraform.md: `setup`'))(
     '$page: $heading',
     ({ page, body }) =>
       playPlan(page, body, {
