@@ -4,10 +4,10 @@ import { codedError, type LockkeeperError, usageError } from '../../../shared/er
 import { tryParseObject } from '../../../shared/json/json-value.ts';
 import { hostedAddress } from '../../../shared/platform/git/remote-address.ts';
 import { Interrupted } from '../../queries/interrupted.ts';
-import { inCi } from '../checkout/git/ci-variables.ts';
 import { type GhResult, ghResult } from '../checkout/git/gh.ts';
 import { localGit } from '../checkout/git/local-git.ts';
 import type { Context } from '../model/context.ts';
+import { type Gh, requireSignIn } from './sign-in.ts';
 
 /** Paths start at the repository, or at the API's root if they begin with a slash. Methods throw CODE_HOST. */
 export interface SettingsApi {
@@ -26,8 +26,6 @@ export interface SettingsApi {
   setSecret(environment: string, name: string, value: string): Promise<void>;
   setVariable(name: string, value: string): Promise<void>;
 }
-
-type Gh = (args: readonly string[], input?: string) => Promise<GhResult>;
 
 export const githubRequirements: string =
   'A private repository needs GitHub Pro or Team for environments, and Enterprise for required reviewers. ' +
@@ -53,14 +51,7 @@ export async function connectSettings(context: Context, named?: string): Promise
     if (signal.aborted) throw new Interrupted(undefined, 'Run the command again to continue.');
     return { ...result, stderr: redactor.mask(result.stderr) };
   };
-  // Asks no server.
-  if (!(await gh(['auth', 'token', '--hostname', host])).ok)
-    throw usageError(
-      `\`gh\` is not installed, or not signed in to ${host}.`,
-      inCi(environment)
-        ? 'A job’s own token cannot read these settings. Run this command in a clone, after `gh auth login`.'
-        : 'Run `gh auth login`, then try again.',
-    );
+  await requireSignIn(gh, host, environment);
   const found = await requestsTo(gh, host, name).find(`/repos/${name}`, repositoryShape);
   if (!found || found.permissions?.admin === false)
     throw codedError(
@@ -113,10 +104,8 @@ function requestsTo(
     if (result.ok && parsed.success) return parsed.data;
     throw failed(`GET ${path}`, result.ok ? 'the answer has an unknown form' : result.stderr);
   }
-  async function set(args: readonly string[], value: string): Promise<void> {
-    const { ok, stderr } = await gh([...args, '--repo', `${host}/${name}`], value);
-    if (!ok) throw failed(`gh ${args.join(' ')}`, stderr);
-  }
+  const write = (method: string, path: string, body: object): Promise<GhResult> =>
+    gh([...api(path), '--method', method, '--input', '-'], JSON.stringify(body));
   return {
     find,
     async list<T>(path: string, field: string, shape: z.ZodType<T>) {
@@ -129,11 +118,21 @@ function requestsTo(
       }
     },
     async send(method, path, body) {
-      const result = await gh([...api(path), '--method', method, '--input', '-'], JSON.stringify(body));
+      const result = await write(method, path, body);
       if (result.ok || hasStatus(result, 422)) return result.ok;
       throw failed(`${method} ${path}`, result.stderr);
     },
-    setSecret: (environment, secret, value) => set(['secret', 'set', secret, `--env=${environment}`], value),
-    setVariable: (variable, value) => set(['variable', 'set', variable], value),
+    async setSecret(environment, secret, value) {
+      const args = ['secret', 'set', secret, `--env=${environment}`];
+      const { ok, stderr } = await gh([...args, '--repo', `${host}/${name}`], value);
+      if (!ok) throw failed(`gh ${args.join(' ')}`, stderr);
+    },
+    // Not `gh variable set`, which the gh of Debian 12 lacks.
+    async setVariable(variable, value) {
+      const body = { name: variable, value };
+      const created = await write('POST', 'actions/variables', body);
+      const result = hasStatus(created, 409) ? await write('PATCH', `actions/variables/${variable}`, body) : created;
+      if (!result.ok) throw failed(`Setting the variable ${variable}`, result.stderr);
+    },
   };
 }
