@@ -43,10 +43,11 @@ notes() {
 Install the command line, and give a repository's workflow the prebuilt Action (\`action-$tag\`):
 
 \`\`\`sh
-npm install -g $server/$GH_REPO/releases/download/$tag/lockkeeper-$version.tgz
+npm install -g --allow-remote=root $server/$GH_REPO/releases/download/$tag/lockkeeper-$version.tgz
 lockkeeper init --ci github --ci-source $GH_REPO@$commit
 \`\`\`
 
+npm cannot sign in to a private repository. For one, follow the [install guide]($server/$GH_REPO/blob/$tag/docs/guides/install.md).
 Check downloaded files with \`sha256sum --check --ignore-missing SHA256SUMS\`. The SBOM is \`lockkeeper-$version.cdx.json\`.
 Before you upgrade, read the [upgrade guide]($server/$GH_REPO/blob/$tag/docs/guides/upgrade.md).
 EOF
