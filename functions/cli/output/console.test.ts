@@ -4,7 +4,7 @@ import { createConsole, type OutputStream } from './console.ts';
 
 const secret = 'canary-value-7d1f';
 
-function captureConsole(terminal: boolean, colour = true, columns = 40) {
+function captureConsole(terminal: boolean, colour = true, columns = 40, now = (): number => 0) {
   const output = { stdout: '', stderr: '' };
   const way = (name: keyof typeof output): OutputStream => ({
     write(text) {
@@ -16,7 +16,10 @@ function captureConsole(terminal: boolean, colour = true, columns = 40) {
   const redactor = createRedactor();
   redactor.register(secret);
   redactor.register('Key-that-starts-like-an-escape-ends');
-  return { said: output, console: createConsole({ stdout: way('stdout'), stderr: way('stderr'), redactor, colour }) };
+  return {
+    said: output,
+    console: createConsole({ stdout: way('stdout'), stderr: way('stderr'), redactor, colour, now }),
+  };
 }
 
 it('masks secrets, even across writes', () => {
@@ -66,6 +69,13 @@ it('prints each step once in a pipe', () => {
   for (const detail of ['1', '2', '3']) console.progress.show('Applying', detail);
   console.progress.show('Finishing');
   expect(output.stderr).toBe('Applying: 1\nFinishing\n');
+});
+
+it('repeats a long step in a pipe, so that a CI host does not drop the silent job', () => {
+  let minute = 0;
+  const { said: output, console } = captureConsole(false, false, 40, () => minute * 60_000);
+  for (; minute < 25; minute++) console.progress.show('Applying', `${minute}`);
+  expect(output.stderr).toBe('Applying: 0\nApplying: 10\nApplying: 20\n');
 });
 
 it('uses the default width on a terminal that reports 0 columns', () => {

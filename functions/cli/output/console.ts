@@ -1,3 +1,4 @@
+import { systemClock } from '../../../shared/platform/clock.ts';
 import { maskStream } from '../../../shared/redact/mask-stream.ts';
 import type { Redactor } from '../../../shared/redact/redactor.ts';
 import { maskUrlPasswords } from '../../../shared/redact/url-passwords.ts';
@@ -35,11 +36,13 @@ export interface ConsoleOptions {
   readonly redactor: Redactor;
   /** False disables color on a terminal too (`NO_COLOR`). */
   readonly colour: boolean;
+  /** Epoch milliseconds. Default: the system's clock. */
+  readonly now?: () => number;
 }
 
 const defaultWidth = 100;
 
-export function createConsole({ stdout, stderr, redactor, colour }: ConsoleOptions): Console {
+export function createConsole({ stdout, stderr, redactor, colour, now = systemClock.now }: ConsoleOptions): Console {
   const toStdout = inertWriter((text) => stdout.write(text));
   const toStderr = stderr === stdout ? toStdout : inertWriter((text) => stderr.write(text));
   const out = maskStream(redactor, toStdout);
@@ -49,6 +52,7 @@ export function createConsole({ stdout, stderr, redactor, colour }: ConsoleOptio
     (text) => toStderr(maskUrlPasswords(redactor.mask(text))),
     stderr.isTTY === true,
     () => widthOf(stderr),
+    now,
   );
   const screen = screenOf(stdout, colour);
   return {
@@ -94,15 +98,26 @@ function screenOf(stream: OutputStream, colour: boolean): Screen {
   };
 }
 
-/** On a terminal, overwrites one line. Elsewhere, prints each step once to keep logs short. */
-function createProgress(write: (text: string) => void, terminal: boolean, columns: () => number): Progress {
+/** GitLab drops a job that prints nothing for an hour, whatever its time limit. */
+const repeatStepMs = 10 * 60_000;
+
+/** On a terminal, overwrites one line. Elsewhere, prints each step once to keep logs short, and repeats only a long one. */
+function createProgress(
+  write: (text: string) => void,
+  terminal: boolean,
+  columns: () => number,
+  now: () => number,
+): Progress {
   let shown = '';
   let step = '';
+  let printedAt = 0;
   return {
     show(next, detail) {
       const text = detail === undefined ? next : `${next}: ${detail}`;
       if (!terminal) {
-        if (next !== step) write(`${text}\n`);
+        if (next === step && now() - printedAt < repeatStepMs) return;
+        write(`${text}\n`);
+        printedAt = now();
       } else if (text !== shown) {
         write(`\r\u001b[2K${text.length < columns() ? text : `${text.slice(0, columns() - 2)}…`}`);
         shown = text;
