@@ -4,7 +4,7 @@ import type { Step } from '../../../shared/errors/advice.ts';
 import { commitFiles, git, scratchFolder } from '../../../test/support/tools/git/repository.ts';
 import { readerOf } from '../../queries/reader.ts';
 import { withSharing } from './host-form.ts';
-import { githubPath, gitlabPath } from './workflow-names.ts';
+import { githubPath, gitlabPath, inputReference } from './workflow-names.ts';
 
 const input = { plan: 'release.plan.yaml', sim: false, local: false, stateDir: '.lockkeeper' };
 const state = { LOCKKEEPER_STATE_URL: 'postgres://127.0.0.1/state' };
@@ -47,4 +47,17 @@ it.each<[Step, string]>([
         ?.match(/staging|production/g),
     ).toEqual([name]);
   }
+});
+
+it.each([
+  ['gitlab.com', `    - |\n      ${inputReference('command')}\n`, /the input `command` of [^(]*$/],
+  ['gitlab.com', '', /the variable `LOCKKEEPER_COMMAND` .*Minimum role to use pipeline variables/],
+  ['gitlab.example.test', '', /the variable `LOCKKEEPER_COMMAND` of [^(]*$/],
+])('on %s, names a field that the pipeline’s job has and the user can fill in', async (host, script, advice) => {
+  const cwd = scratchFolder();
+  commitFiles(cwd, { [gitlabPath]: `lockkeeper:run:preview:\n${script}` });
+
+  const flags = await withSharing(input, { cwd, environment: { GITLAB_CI: 'true', CI_SERVER_HOST: host, ...state } });
+
+  expect(say(readerOf({ ...flags, env: 'preview', line: 'db' }), { verb: 'prune' })).toMatch(advice);
 });

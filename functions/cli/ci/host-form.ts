@@ -8,7 +8,16 @@ import { isReviewSecret } from '../checkout/state-variables.ts';
 import type { Context } from '../model/context.ts';
 import type { Target } from '../model/input.ts';
 import { sharingOf } from './shared-job.ts';
-import { commandVariable, githubJobId, githubPath, gitlabJobId, gitlabPath } from './workflow-names.ts';
+import {
+  commandInput,
+  commandVariable,
+  githubJobId,
+  githubPath,
+  gitlabJobId,
+  gitlabPath,
+  inputReference,
+  pipelineVariablesSetting,
+} from './workflow-names.ts';
 
 type JobContext = Pick<Context, 'cwd' | 'environment'>;
 
@@ -38,10 +47,14 @@ async function readForm({ cwd, environment: variables }: JobContext): Promise<Ci
   }
   if (variables['GITLAB_CI'] !== 'true') return undefined;
   const jobs = await jobsOf('HEAD', gitlabPath);
+  const hasInput = jobs.includes(inputReference(commandInput).replaceAll(' ', ''));
+  const field = hasInput ? `input \`${commandInput}\`` : `variable \`${commandVariable}\``;
+  const mayBeRefused = !hasInput && variables['CI_SERVER_HOST'] === 'gitlab.com';
+  const setting = mayBeRefused ? ` (${pipelineVariablesSetting} must admit you)` : '';
   return (environment) => {
     const job = gitlabJobId('run', environment);
     return jobs.includes(`${job}:`)
-      ? `the variable \`${commandVariable}\` of the manual job \`${job}\` in the latest pipeline`
+      ? `the ${field} of the manual job \`${job}\` in the latest pipeline${setting}`
       : undefined;
   };
 }

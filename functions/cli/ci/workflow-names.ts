@@ -5,6 +5,11 @@ export const gitlabPath = '.gitlab/lockkeeper.yml';
 
 /** The variable of GitLab's manual job. */
 export const commandVariable = 'LOCKKEEPER_COMMAND';
+/** That job's input, where GitLab has inputs. */
+export const commandInput = 'command';
+export const inputReference = (input: string): string => `\${{ job.inputs.${input} }}`;
+/** Also decides who may set a manual job's variables. */
+export const pipelineVariablesSetting = 'Settings > CI/CD > Variables > Minimum role to use pipeline variables';
 
 export const mergePreviewVerb = 'merge-preview';
 

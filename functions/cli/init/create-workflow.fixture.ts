@@ -38,6 +38,14 @@ export async function initCi(
   };
 }
 
+/** An empty repository. Nothing connects to its remote. */
+export function withRemote(url: string): string {
+  const top = scratchFolder();
+  git(top, 'init', '--initial-branch=main');
+  git(top, 'remote', 'add', 'origin', url);
+  return top;
+}
+
 export const shopPlan = `version: 1
 providers:
   neon: { project: ${demo.neonProject} }

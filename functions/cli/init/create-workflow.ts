@@ -13,18 +13,21 @@ import { wrapLines } from '../../../shared/render/text/wrap.ts';
 import type { CommandResult, Screen } from '../../queries/result.ts';
 import { declareState } from '../checkout/project/declare-state.ts';
 import { repositoryRoot } from '../checkout/project/project-folder.ts';
-import { mergePreviewVerb } from '../ci/workflow-names.ts';
+import { githubPath, gitlabPath, mergePreviewVerb } from '../ci/workflow-names.ts';
 import type { Context } from '../model/context.ts';
 import type { Input } from '../model/input.ts';
 import { sourceIfUnedited, withChecksum } from './ci/checksum.ts';
 import { github } from './ci/github.ts';
 import { gitlab } from './ci/gitlab.ts';
+import { usesInputs } from './ci/gitlab-fields.ts';
 import { includeIn, mainPath } from './ci/gitlab-include.ts';
 import type { Host } from './ci/host.ts';
+import { limitNotes } from './ci/limit-notes.ts';
 import { keptNote, remainingSteps, withStatePair } from './ci/next-steps.ts';
 import { pipelineOf } from './ci/pipeline.ts';
-import { type Drafts, hasListedPlan, policyForCi, readProject } from './ci/project.ts';
-import { ownSource, parseSource, placeholderSource } from './ci/source.ts';
+import { type Drafts, hasListedPlan, policyForCi, projectHostOf, readProject } from './ci/project.ts';
+import { ownSource, parseSource, placeholderSource, type Source } from './ci/source.ts';
+import { placeholderNotes, sourceNotes, sourceSteps } from './ci/source-advice.ts';
 import { createPlanFile } from './create-files.ts';
 
 type WorkflowInput = Input<'ci', 'ciSource' | 'adopt' | 'dryRun'>;
@@ -52,10 +55,12 @@ export async function createWorkflow(
   const root = repositoryRoot(cwd);
   const existing = readExisting(root, mainPath, input.ci === 'gitlab');
   const main = input.ci === 'gitlab' ? includeIn(existing ?? '') : undefined;
-  const host = main ? gitlab(main.stage) : github;
-  const current = readExisting(root, host.path, true);
+  const current = readExisting(root, main ? gitlabPath : githubPath, true);
+  const projectHost = await projectHostOf(root);
+  const host = main ? gitlab(main.stage, usesInputs(projectHost, current ?? '')) : github;
   const pinned = sourceIfUnedited(current ?? '');
-  const source = await sourceFor(host, input.ciSource, pinned);
+  const chosen = await chooseSource(host, input.ciSource, pinned);
+  const source = chosen?.[host.sourceKey] ?? pinned ?? placeholderSource[host.sourceKey];
   const hasPlan = hasListedPlan(cwd, policyForCi(cwd)) || existsSync(resolve(cwd, input.plan));
   const starter = hasPlan ? undefined : await createPlanFile(input, cwd);
   const { text: plan, policyText: policy, warnings: planWarnings = [] } = starter?.document ?? {};
@@ -64,7 +69,7 @@ export async function createWorkflow(
     throw usageError('No event applies any plan, so there is nothing to run.', "Check the policy's `events`.");
 
   const shown = (path: string): string => relative(cwd, join(root, path)).replaceAll('\\', '/');
-  const text = withChecksum(host.text(pipeline, source ?? placeholderSource[host.sourceKey]));
+  const text = withChecksum(host.text(pipeline, source));
   const own: CiFile = { path: shown(host.path), text, action: actionFor(current, text, pinned ? 'updated' : 'kept') };
   const files: CiFile[] = [own];
   if (main?.text)
@@ -75,18 +80,20 @@ export async function createWorkflow(
 
   const gainsMergePreview = pipeline.mergePreviews.length > 0 && current?.includes(mergePreviewVerb) === false;
   const notes = [
+    ...(chosen ? sourceNotes({ host, projectHost }, chosen, input.ciSource) : []),
+    ...(input.ciSource === undefined ? [] : placeholderNotes(host, inUse)),
     ...(own.action === 'kept' ? [keptNote(own.path, current ?? '', text, host, pipeline)] : []),
     ...(current === undefined ? [] : (host.updateNotes?.(current, pipeline) ?? [])),
     ...(gainsMergePreview && input.ciSource === undefined ? [olderSourceNote] : []),
     ...(main?.notes ?? []),
     ...state.notes,
     ...pipeline.notes,
+    ...limitNotes(host, pipeline),
     ...(environment?.['LOCKKEEPER_PLUGINS'] && !current?.includes('LOCKKEEPER_PLUGINS') ? [pluginsNote] : []),
   ];
-  const placeholder = placeholderSource[host.sourceKey];
-  const hasPlaceholder = inUse.includes(placeholder);
   const groups = host.secretGroups(pipeline).map((group) => (readsOneSecret(inUse) ? group : withStatePair(group)));
-  const steps = remainingSteps(host, pipeline, groups, hasPlaceholder ? placeholder : undefined);
+  const sourceRows = sourceSteps({ host, projectHost }, inUse, own.action === 'kept' ? undefined : source);
+  const steps = remainingSteps(host, pipeline, groups, sourceRows);
   const warnings = notes.map((message): Problem => ({ code: 'INIT_INCOMPLETE', message }));
   return {
     exit: 0,
@@ -131,15 +138,14 @@ async function declareFor(
   return { isAdded: declared.status === 'added', notes };
 }
 
-/** Only --ci-source changes the code that an existing workflow runs. */
-async function sourceFor({ sourceKey }: Host, given?: string, pinned?: string): Promise<string | undefined> {
-  if (given === undefined)
-    return pinned && pinned !== placeholderSource[sourceKey] ? pinned : (await ownSource())?.[sourceKey];
-  const source = parseSource(given)[sourceKey];
-  if (source !== undefined) return source;
+/** Undefined if the workflow keeps its source: only --ci-source changes the code that an existing one runs. */
+async function chooseSource({ sourceKey }: Host, given?: string, pinned?: string): Promise<Source | undefined> {
+  if (given === undefined) return pinned && pinned !== placeholderSource[sourceKey] ? undefined : ownSource();
+  const source = parseSource(given);
+  if (source[sourceKey] !== undefined) return source;
   throw usageError(
     'GitHub runs an action only from a repository on GitHub.',
-    'Pass --ci-source owner/lockkeeper@<commit>.',
+    'Pass --ci-source <owner>/lockkeeper@<commit>, or @action-v<version> for a release.',
   );
 }
 

@@ -117,7 +117,7 @@ async function deferJob(job: ApplyContext, outcome: Extract<ApplyOutcome, { outc
 }
 
 /** How long a line polls a provider that is still provisioning, in ms. */
-const defaultLongestPoll = 10 * 60_000;
+export const defaultLongestPoll: number = 10 * 60_000;
 
 /**
  * Notes the overwritten resources that still differ from the plan, or that could not be read.

@@ -258,6 +258,14 @@ test('doctor finds what keeps GitHub from running the jobs', async () => {
   expect(printed.at(-1)).toMatch(/refuses pull requests.*turned off.*starts no job.*\n3 of \d+ checks failed/s);
 });
 
+test('doctor fails a tag where GitHub runs only actions that are pinned to a commit', async () => {
+  const { github, run, printed, storeOldSecrets } = await start();
+  storeOldSecrets();
+  github.documents['actions/permissions'] = { enabled: true, allowed_actions: 'all', sha_pinning_required: true };
+  expect((await run('doctor', only(undefined))).exit).toBe(1);
+  expect(printed.at(-1)?.replace(/\s+/g, ' ')).toMatch(/full commit may run.* uses acme\/lockkeeper@v1(?!, )/);
+});
+
 test('doctor passes only a workflow that is current and merged', async () => {
   const { github, run, cwd, printed, storeOldSecrets } = await start();
   storeOldSecrets();

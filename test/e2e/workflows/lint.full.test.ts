@@ -10,6 +10,7 @@ import {
   shopPlan,
   withLastCheck,
   withMergePreviews,
+  withRemote,
 } from '../../../functions/cli/init/create-workflow.fixture.ts';
 import { fences, root } from '../../repository/docs/fences.ts';
 import { isInstalled } from '../../support/installed-tools.ts';
@@ -64,8 +65,11 @@ describe.runIf(['actionlint', 'shellcheck', 'check-jsonschema'].every((name) => 
       const folder = scratchFolder();
       const paths: string[] = [];
       const scripts: Record<string, string> = {};
-      for (const files of Object.values(projects)) {
-        const { top } = await initCi('gitlab', files);
+      const remotes = ['git@gitlab.com:acme/shop.git', 'git@gitlab.example.test:acme/shop.git'];
+      for (const [files, remote] of Object.values(projects).flatMap((one) =>
+        remotes.map((url) => [one, url] as const),
+      )) {
+        const { top } = await initCi('gitlab', files, [], withRemote(remote));
         paths.push(join(top, '.gitlab-ci.yml'), join(top, '.gitlab/lockkeeper.yml'));
         const { '.lockkeeper': shared, ...jobs } = parse(readFileSync(String(paths.at(-1)), 'utf8'), {
           version: '1.1',

@@ -1,8 +1,9 @@
 /** Whether GitHub would start the workflow, and whether it still fits the plans. */
 
+import { parse } from 'yaml';
 import { z } from 'zod';
 import type { Step } from '../../../../shared/errors/advice.ts';
-import { adviceOf, LockkeeperError } from '../../../../shared/errors/error.ts';
+import { adviceOf, LockkeeperError, orUndefined } from '../../../../shared/errors/error.ts';
 import { storeSettings } from '../../../../shared/secrets/reference.ts';
 import { isStateVariable } from '../../checkout/state-variables.ts';
 import { githubPath, reviewName } from '../../ci/workflow-names.ts';
@@ -12,7 +13,7 @@ import { sourceIfUnedited, withChecksum } from '../../init/ci/checksum.ts';
 import { eventTypes, github } from '../../init/ci/github.ts';
 import { environmentsOf, type Pipeline, pipelineOf, variablesOf } from '../../init/ci/pipeline.ts';
 import { readProject } from '../../init/ci/project.ts';
-import { placeholderSource } from '../../init/ci/source.ts';
+import { placeholderIn } from '../../init/ci/source.ts';
 import { type Finding, failure, passed, warning } from '../report.ts';
 import { triggerFindings } from './github-triggers.ts';
 
@@ -43,14 +44,37 @@ export const notChecked =
     ];
   };
 
+const stepsShape = z.object({
+  jobs: z.record(z.string(), z.object({ steps: z.array(z.object({ uses: z.string().optional() })).default([]) })),
+});
+
+function unpinnedActions(workflow: string): string[] {
+  const jobs = stepsShape.safeParse(orUndefined(() => parse(workflow, { logLevel: 'error' }))).data?.jobs ?? {};
+  const used = Object.values(jobs).flatMap(({ steps }) => steps.flatMap(({ uses }) => uses ?? []));
+  return [...new Set(used)].filter((action) => /^[\w-][\w.-]*\/.+@(?![0-9a-f]{40}$)/i.test(action));
+}
+
 /** https://docs.github.com/en/rest/actions/permissions */
 async function checkActions(api: SettingsApi, workflow: string): Promise<Finding[]> {
   const check = 'GitHub Actions';
   const remedy = 'Under Settings > Actions > General, allow the actions that the workflow uses.';
-  const shape = z.object({ enabled: z.boolean(), allowed_actions: z.string().default('all') });
+  const shape = z.object({
+    enabled: z.boolean(),
+    allowed_actions: z.string().default('all'),
+    sha_pinning_required: z.boolean().default(false),
+  });
   const found = await api.find('actions/permissions', shape);
   if (!found) return [warning(check, 'not checked: GitHub does not show this setting', remedy)];
   if (!found.enabled) return [failure(check, 'turned off for this repository', remedy)];
+  const unpinned = found.sha_pinning_required ? unpinnedActions(workflow) : [];
+  if (unpinned.length > 0)
+    return [
+      failure(
+        check,
+        `only actions that are pinned to a full commit may run, and the workflow uses ${unpinned.join(', ')}`,
+        'Use each tag’s commit instead. For Lockkeeper, pass it in --ci-source: the release’s notes print it.',
+      ),
+    ];
   if (found.allowed_actions === 'all') return [passed(check, 'turned on')];
   // On GitHub Enterprise Server, the organization `actions` is local.
   const usesOthers = api.address.startsWith('github.com/') && workflow.includes('uses: actions/');
@@ -115,8 +139,8 @@ const isSameText = (left: string, right: string): boolean =>
 /** Compares the workflow with the one that `init` would write today. Only that one is known to work. */
 function checkWorkflowText(text: string, pipeline: Pipeline): Finding {
   const check = 'workflow file';
-  const placeholder = placeholderSource[github.sourceKey];
-  if (text.split('\n').some((row) => row.includes('uses:') && row.includes(placeholder)))
+  const placeholder = placeholderIn(text);
+  if (placeholder)
     return failure(check, `still uses ${placeholder}`, 'Replace that with your hosted copy of Lockkeeper.');
   const source = sourceIfUnedited(text);
   if (source === undefined)

@@ -7,7 +7,6 @@ import {
   literal,
   lockkeeper,
   planEnvironment,
-  planningTime,
   prepare,
   readChecks,
   releaseOutputs,
@@ -37,8 +36,7 @@ export function commandJobs(target: Target, action: string): Entry[] {
     comment: [`Runs the form's command in ${environment}. No shell reads it.`],
     body: {
       if: `inputs.command && inputs.environment == ${literal(environment)}`,
-      ...runner,
-      ...planningTime(target),
+      ...runner(target),
       environment: planEnvironment(target),
       permissions: { contents: 'read', 'pull-requests': isProtected ? 'read' : 'write', ...readChecks(target) },
       outputs: isProtected ? releaseOutputs : undefined,
@@ -54,7 +52,7 @@ export function commandJobs(target: Target, action: string): Entry[] {
     body: {
       needs: [id],
       if: `${hasStatus('needs-review')} || (${hasStatus('awaiting')} && vars.${byHand} != 'true')`,
-      ...runner,
+      ...runner(target),
       environment: ciEnvironment(target),
       permissions: { contents: 'read', actions: 'read', ...readChecks(target) },
       steps: [

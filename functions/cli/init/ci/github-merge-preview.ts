@@ -32,7 +32,7 @@ export function mergePreviewJob(target: Target, plan: TargetPlan, action: string
     ],
     body: {
       if: `(${onPullRequest} && github.event.action != 'closed') || github.event_name == 'merge_group'`,
-      ...runner,
+      ...runner(target),
       environment: reviewEnvironment(target),
       permissions: { contents: 'read', 'pull-requests': 'write' },
       steps: [announce, ...prepare(target), preview, queueStep(target, plan, action)],

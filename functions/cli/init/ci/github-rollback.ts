@@ -61,7 +61,7 @@ export function rollbackJob(target: Target, plan: TargetPlan, action: string): E
     comment: [`${target.isProtected ? 'Plans the return of' : 'Returns'} ${target.environment} to an earlier release.`],
     body: {
       if: `(inputs.rollback == '${id}' || ${isDryRun}) && !inputs.digest && !inputs.command`,
-      ...runner,
+      ...runner(target),
       environment: planEnvironment(target),
       permissions: { contents: 'read' },
       concurrency: { group: `lockkeeper-${expression('inputs.rollback')}`, 'cancel-in-progress': false },

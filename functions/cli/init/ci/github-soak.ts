@@ -4,6 +4,7 @@
  */
 
 import {
+  briefRunner,
   ciEnvironment,
   expression,
   jobId,
@@ -74,7 +75,7 @@ export function soakJobs(
     body: {
       needs,
       if: expression(`${nothingFailed} && github.event_name == 'push'`),
-      ...runner,
+      ...briefRunner,
       environment: soakEnvironment(target, pipeline),
       permissions: {},
       steps: [{ run: 'true' }],
@@ -88,7 +89,7 @@ export function soakJobs(
     body: {
       needs: [...needs, soak.id],
       if: expression(`${nothingFailed} && (${starts})`),
-      ...runner,
+      ...runner(upstream),
       environment: planEnvironment(upstream),
       permissions: { contents: 'read', 'pull-requests': 'read', ...readChecks(upstream) },
       steps: [...prepare(upstream), { ...check, 'continue-on-error': true }],

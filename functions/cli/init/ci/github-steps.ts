@@ -4,15 +4,19 @@ import { Scalar } from 'yaml';
 import { defaultPlanPath } from '../../../../shared/model/config/plan.ts';
 import { statePair } from '../../checkout/state-variables.ts';
 import { githubJobId, reviewName } from '../../ci/workflow-names.ts';
+import { githubLimits } from './host-limits.ts';
 import { script } from './job-text.ts';
+import { timeLimitMinutes } from './job-time.ts';
 import type { Target, TargetPlan } from './pipeline.ts';
 import { installScript } from './programs.ts';
 
-export const runner: object = { 'runs-on': 'ubuntu-latest' };
+export const runner = ({ time }: Target): object => ({
+  'runs-on': 'ubuntu-latest',
+  'timeout-minutes': timeLimitMinutes(time, githubLimits),
+});
 
-/** GitHub gives a job six hours by default. Only a self-hosted runner can have more. */
-export const planningTime = ({ planningMinutes = 0 }: Target): object =>
-  planningMinutes > 360 ? { 'timeout-minutes': planningMinutes } : {};
+/** For a job that does not run Lockkeeper. The wait for its environment does not count. */
+export const briefRunner: object = { 'runs-on': 'ubuntu-latest', 'timeout-minutes': 10 };
 
 export const expression = (text: string): string => `\${{ ${text} }}`;
 export const literal = (text: string): string => `'${text.replaceAll("'", "''")}'`;

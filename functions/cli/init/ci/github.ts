@@ -9,6 +9,7 @@ import { mergePreviewJob } from './github-merge-preview.ts';
 import { choosesRollback, hasRollbackOption, rollbackInputs, rollbackJob } from './github-rollback.ts';
 import { movedTimerNotes, soakJobs, timerSteps } from './github-soak.ts';
 import {
+  briefRunner,
   ciEnvironment,
   expression,
   jobId,
@@ -16,7 +17,6 @@ import {
   lockkeeper,
   nothingFailed,
   planEnvironment,
-  planningTime,
   prepare,
   queueStep,
   readChecks,
@@ -27,6 +27,7 @@ import {
   selection,
 } from './github-steps.ts';
 import type { Host, SecretGroup } from './host.ts';
+import { githubLimits } from './host-limits.ts';
 import { type Entry, entryRows, header, script } from './job-text.ts';
 import { environmentsOf, type Pipeline, type Target, type TargetPlan, upstreamOf, variablesOf } from './pipeline.ts';
 
@@ -91,7 +92,7 @@ function previewJob(target: Target, releases: readonly Target[], action: string)
     ],
     body: {
       if: "github.event_name == 'pull_request' || github.event_name == 'merge_group'",
-      ...runner,
+      ...runner(target),
       environment: ciEnvironment(target),
       permissions: { contents: 'read', 'pull-requests': 'write', ...readChecks(target) },
       concurrency: {
@@ -106,7 +107,7 @@ function previewJob(target: Target, releases: readonly Target[], action: string)
 const approvalJobs = (releases: readonly Target[]): string[] =>
   releases.flatMap((target) => (target.isProtected ? target.plans.map((plan) => jobId('approve', target, plan)) : []));
 
-/** The actions tab's "Run workflow" form. Older GitHub servers allow ten inputs. */
+/** The actions tab's "Run workflow" form. */
 function dispatchRows(pipeline: Pipeline): string[] {
   const { releases } = pipeline;
   const options = approvalJobs(releases);
@@ -125,7 +126,7 @@ const formJob: Entry = {
   comment: ['Fails a run whose form has a field that no job reads.'],
   body: {
     if: `(inputs.command && inputs.digest) || (${choosesRollback} && (inputs.command || inputs.digest)) || (!${choosesRollback} && (${hasRollbackOption}))`,
-    ...runner,
+    ...briefRunner,
     permissions: {},
     steps: [
       {
@@ -162,8 +163,7 @@ function releaseJobs(target: Target, plan: TargetPlan, pipeline: Pipeline, actio
     body: {
       needs: upstream && [...idsOf(upstream), ...soak.map(({ id }) => id)],
       if: upstream ? expression(`${nothingFailed} && (${starts})`) : starts,
-      ...runner,
-      ...planningTime(target),
+      ...runner(target),
       environment: planEnvironment(target),
       permissions: { contents: 'read', ...readChecks(target) },
       concurrency: { group: `lockkeeper-${first}-${expression('github.event_name')}`, 'cancel-in-progress': false },
@@ -186,7 +186,7 @@ function releaseJobs(target: Target, plan: TargetPlan, pipeline: Pipeline, actio
     body: {
       needs: [first, rollback.id],
       if: expression(`${nothingFailed} && (${isAwaiting} || ${isChosen})`),
-      ...runner,
+      ...runner(target),
       environment: ciEnvironment(target),
       permissions: { contents: 'read', actions: 'read', ...readChecks(target) },
       steps: [...prepare(target), lockkeeper(action, plan.variables, approve)],
@@ -212,7 +212,7 @@ function scheduledJob(
     comment: [comment],
     body: {
       if: onSchedule(releases),
-      ...runner,
+      ...runner(target),
       environment: planEnvironment(target),
       permissions: {
         contents: 'read',
@@ -304,13 +304,16 @@ function secretGroups({ previews, mergePreviews, releases, defaultBranch }: Pipe
 }
 
 function otherSteps(pipeline: Pipeline): string[] {
-  const withoutReviewers = `A private repository needs a paid plan for environments, and Enterprise for reviewers. Without reviewers, the repository variable ${byHand}=true lets you approve under Run workflow.`;
-  return [...(approvalJobs(pipeline.releases).length > 0 ? [withoutReviewers] : []), ...timerSteps(pipeline)];
+  const onFree =
+    'On GitHub Free, a private repository has no environment secrets. Upgrade to Team or Pro: any pull request could read a repository secret.';
+  const withoutReviewers = `A private repository needs Enterprise for reviewers. Without them, the repository variable ${byHand}=true lets you approve under Run workflow.`;
+  return [onFree, ...(approvalJobs(pipeline.releases).length > 0 ? [withoutReviewers] : []), ...timerSteps(pipeline)];
 }
 
 export const github: Host = {
   path: githubPath,
   sourceKey: 'action',
+  limits: githubLimits,
   secretsStep: 'With `gh` signed in, it offers to create these environments and their secrets:',
   text,
   secretGroups,

@@ -4,9 +4,20 @@ import { defaultPlanPath } from '../../../../shared/model/config/plan.ts';
 import { policyPath } from '../../../../shared/policy/policy.ts';
 import { shellQuote } from '../../../../shared/text/shell-quote.ts';
 import type { Runtime } from '../../ci/runtimes.ts';
-import { commandVariable, gitlabJobId, gitlabPath, mergePreviewVerb, reviewName } from '../../ci/workflow-names.ts';
+import { gitlabJobId, gitlabPath, mergePreviewVerb, reviewName } from '../../ci/workflow-names.ts';
+import {
+  commandField,
+  fieldStep,
+  fromInputOrVariable,
+  fromVariable,
+  type ReadField,
+  rollbackField,
+} from './gitlab-fields.ts';
+import { installLockkeeper } from './gitlab-install.ts';
 import type { Host, SecretGroup } from './host.ts';
+import { gitlabLimits } from './host-limits.ts';
 import { type Entry, entryRows, header, script } from './job-text.ts';
+import { timeLimitMinutes } from './job-time.ts';
 import {
   environmentsOf,
   hasLastCheck,
@@ -20,7 +31,6 @@ import {
 import { installScript } from './programs.ts';
 
 const token = 'LOCKKEEPER_GITLAB_TOKEN';
-const rollbackFlags = 'ROLLBACK_FLAGS';
 /** An artifact. It is never in the checkout during a run, whose stacks and commands would see it. */
 const digestFile = 'lockkeeper-digest.txt';
 
@@ -59,13 +69,6 @@ const runAll = (commands: readonly string[]): string[] =>
     ? [...commands]
     : [script(['status=0', ...commands.map((command) => `${command} || status=$?`), 'exit "$status"'])];
 
-/** npm 12 refuses tarball and git URLs without these options. Earlier versions ignore them, or have them as defaults. */
-const installLockkeeper = [
-  'prefix=$(mktemp -d)',
-  'npm install --prefix "$prefix" --no-audit --no-fund "$LOCKKEEPER_PACKAGE" --allow-remote=all --allow-git=all',
-  'export PATH="$prefix/node_modules/.bin:$PATH"',
-];
-
 const template = (source: string, stage: string): Entry => ({
   id: '.lockkeeper',
   comment: [
@@ -79,17 +82,23 @@ const template = (source: string, stage: string): Entry => ({
     variables: { GIT_STRATEGY: 'clone', GIT_DEPTH: '0', LOCKKEEPER_PACKAGE: source },
     before_script: [
       // Without it, a run would keep its state on the runner, and lose it.
-      `test -n "\${LOCKKEEPER_STATE_URL:-\${LOCKKEEPER_STATE:?is not set for $CI_ENVIRONMENT_NAME. See the top of ${gitlabPath}}}"`,
+      `test -n "\${LOCKKEEPER_STATE_URL:-\${LOCKKEEPER_STATE:?is not set for $CI_ENVIRONMENT_NAME. See the top of ${gitlabPath}. Only a protected branch gets a protected variable}}"`,
       ...installLockkeeper,
     ],
   },
 });
 
-const job = (id: string, comment: readonly string[], body: object): Entry => ({
-  id,
-  comment,
-  body: { extends: '.lockkeeper', ...body },
-});
+const job = (id: string, comment: readonly string[], body: object): Entry => ({ id, comment, body });
+
+/** Without it, a job gets the project's limit, which is one hour by default. */
+const timeout = ({ time }: Target): object => ({ timeout: `${timeLimitMinutes(time, gitlabLimits)} minutes` });
+
+const jobsFor = (targets: readonly Target[], jobsOf: (target: Target) => Entry | Entry[]): Entry[] =>
+  targets.flatMap((target) =>
+    [jobsOf(target)]
+      .flat()
+      .map((entry) => ({ ...entry, body: { extends: '.lockkeeper', ...timeout(target), ...entry.body } })),
+  );
 
 const chooseCommand = script([
   'header="JOB-TOKEN: $CI_JOB_TOKEN"',
@@ -173,11 +182,11 @@ function mergePreviewJob(target: Target, plan: TargetPlan): Entry {
 }
 
 /** Runs a command that asks for approval, and passes its digest on. */
-const planning = (target: Target, command: string): object => ({
-  timeout: target.planningMinutes && `${target.planningMinutes} minutes`,
+const planning = (target: Target, command: string, before: readonly string[] = []): object => ({
   environment: { name: ciEnvironment(target, 'plan'), action: 'prepare' },
   script: [
     ...installTools(target),
+    ...before,
     'digest=$(mktemp)',
     `${command} --digest-file "$digest" || test -s "$digest"`,
     `cp "$digest" ${digestFile}`,
@@ -196,8 +205,7 @@ const approve = (flags: string): string =>
     'fi',
   ]);
 
-/** GitLab refuses a whole pipeline that delays a job for more than a week. */
-const maxDelayMs = 7 * 86_400_000;
+const maxDelayMs = gitlabLimits.maxDelayMinutes * 60_000;
 
 function afterSoak(soakMs = 0): object {
   if (soakMs > maxDelayMs) return { when: 'manual', allow_failure: true };
@@ -209,6 +217,7 @@ const dailyFlag = 'if [ "$CI_PIPELINE_SOURCE" = schedule ]; then set -- --if-unp
 /** It may fail, because the next job's apply judges the check. */
 const checkJob = (id: string, upstream: Target, start: object): Entry =>
   job(id, [`Runs the last check of the soak, with the variables of ${upstream.environment}.`], {
+    ...timeout(upstream),
     ...start,
     allow_failure: true,
     environment: { name: ciEnvironment(upstream, 'verify'), action: 'prepare' },
@@ -265,20 +274,19 @@ function releaseJobs(target: Target, plan: TargetPlan, { releases }: Pipeline): 
 }
 
 /** They have no resource group, so that they need not wait for a release that waits for its checks. */
-function rollbackJobs(target: Target, plan: TargetPlan): Entry[] {
+function rollbackJobs(target: Target, plan: TargetPlan, read: ReadField): Entry[] {
+  const flags = read(rollbackField);
   const id = jobId('rollback', target, plan);
   const rules = [{ if: onPush, when: 'manual', allow_failure: true }];
   const environment = { name: ciEnvironment(target, 'release') };
   const planFlag = target.plans.length > 1 || plan.path !== defaultPlanPath ? ` --plan ${plan.name}` : '';
-  const command = `lockkeeper tools dispatch "rollback${planFlag} \${${rollbackFlags}:-}" --env ${target.environment}`;
-  const comment = [
-    `Returns ${target.environment} to its previous release. Set ${rollbackFlags} for flags such as --to.`,
-  ];
-  const start = { rules, needs: [] };
+  const command = `lockkeeper tools dispatch "rollback${planFlag} ${flags.text}" --env ${target.environment}`;
+  const comment = [`Returns ${target.environment} to its previous release. Flags such as --to go in ${flags.name}.`];
+  const start = { rules, needs: [], ...flags.keys };
   if (!target.isProtected)
-    return [job(id, comment, { ...start, environment, script: [...installTools(target), command] })];
+    return [job(id, comment, { ...start, environment, script: [...installTools(target), ...flags.steps, command] })];
   return [
-    job(id, comment, { ...start, ...planning(target, command) }),
+    job(id, comment, { ...start, ...planning(target, command, flags.steps) }),
     job(
       jobId('approve-rollback', target, plan),
       ['Starting this job approves exactly that rollback, and applies it.'],
@@ -293,23 +301,29 @@ function rollbackJobs(target: Target, plan: TargetPlan): Entry[] {
 }
 
 /** They have no resource group, because `cancel` must not wait for its run. */
-function commandJobs(target: Target, { previews, releases }: Pipeline): Entry[] {
+function commandJobs(target: Target, { previews, releases }: Pipeline, read: ReadField): Entry[] {
+  const typed = read(commandField);
   const id = jobId('run', target);
   const isAmong = (targets: readonly Target[]): boolean =>
     targets.some((one) => one.environment === target.environment);
   const conditions = [...(isAmong(previews) ? [onMergeRequest] : []), ...(isAmong(releases) ? [onDefaultBranch] : [])];
   const rules = conditions.map((condition) => ({ if: condition, when: 'manual', allow_failure: true }));
-  const comment = [`Runs the command in the job variable ${commandVariable}, such as "resource recreate migrate".`];
+  const comment = [`Runs the command in ${typed.name}, such as "resource recreate migrate".`];
   // The leading space keeps the text from being read as a flag.
-  const command = `lockkeeper tools dispatch " \${${commandVariable}:-}" --env ${target.environment}`;
+  const command = `lockkeeper tools dispatch " ${typed.text}" --env ${target.environment}`;
   const name = ciEnvironment(target, isAmong(releases) ? 'release' : 'command');
   const environment = { name, action: 'prepare' };
+  const start = { rules, needs: [], ...typed.keys };
   if (!target.isProtected)
     return [
-      job(id, comment, { rules, needs: [], environment, script: [...installTools(target), `${command} --comment`] }),
+      job(id, comment, {
+        ...start,
+        environment,
+        script: [...installTools(target), ...typed.steps, `${command} --comment`],
+      }),
     ];
   return [
-    job(id, comment, { rules, needs: [], ...planning(target, `${command} --reviewed`), environment }),
+    job(id, comment, { ...start, ...planning(target, `${command} --reviewed`, typed.steps), environment }),
     job(jobId('approve-run', target), ["Starting this job approves exactly that command's plan, and applies it."], {
       rules,
       needs: [id],
@@ -331,19 +345,34 @@ function scheduledJob(verb: string, target: Target, comment: string, commands: r
   });
 }
 
-function text(pipeline: Pipeline, source: string, stageName: string): string {
+const pushJobs = (pipeline: Pipeline, read: ReadField): Entry[] => [
+  ...jobsFor(pipeline.releases, (target) => target.plans.flatMap((plan) => releaseJobs(target, plan, pipeline))),
+  ...jobsFor(pipeline.releases, (target) => target.plans.flatMap((plan) => rollbackJobs(target, plan, read))),
+];
+
+function sizeSteps(pipeline: Pipeline): string[] {
+  const commands = pipeline.releases.flatMap((target) => commandJobs(target, pipeline, fromVariable));
+  const count = pushJobs(pipeline, fromVariable).length + commands.length;
+  const { maxJobs } = gitlabLimits;
+  return count > maxJobs
+    ? [
+        `A merge starts a pipeline with ${count} jobs, and GitLab.com’s Free tier allows ${maxJobs}. Use fewer plans, or a paid tier.`,
+      ]
+    : [];
+}
+
+function text(pipeline: Pipeline, source: string, stageName: string, read: ReadField): string {
   const { previews, mergePreviews, releases } = pipeline;
   const expiry = 'Removes idle previews, and those whose stop job never ran.';
   const drift = ['drift --all-plans --fail-on-drift --text', 'env clean-up'];
   const entries = [
     template(source, stageName),
-    ...previews.flatMap((target) => previewJobs(target, releases)),
-    ...mergePreviews.flatMap((target) => target.plans.map((plan) => mergePreviewJob(target, plan))),
-    ...releases.flatMap((target) => target.plans.flatMap((plan) => releaseJobs(target, plan, pipeline))),
-    ...releases.flatMap((target) => target.plans.flatMap((plan) => rollbackJobs(target, plan))),
-    ...previews.map((target) => scheduledJob('clean-up', target, expiry, ['env clean-up --comment'])),
-    ...releases.map((target) => scheduledJob('drift', target, 'Fails if it finds drift.', drift)),
-    ...environmentsOf(pipeline).flatMap((target) => commandJobs(target, pipeline)),
+    ...jobsFor(previews, (target) => previewJobs(target, releases)),
+    ...jobsFor(mergePreviews, (target) => target.plans.map((plan) => mergePreviewJob(target, plan))),
+    ...pushJobs(pipeline, read),
+    ...jobsFor(previews, (target) => scheduledJob('clean-up', target, expiry, ['env clean-up --comment'])),
+    ...jobsFor(releases, (target) => scheduledJob('drift', target, 'Fails if it finds drift.', drift)),
+    ...jobsFor(environmentsOf(pipeline), (target) => commandJobs(target, pipeline, read)),
   ];
   // The jobs do not name their variables, so the list shows when the plan has come to need another.
   const needed = secretGroups(pipeline).map(({ environment, secrets }) => `#   ${environment}: ${secrets.join(', ')}`);
@@ -400,17 +429,23 @@ function otherSteps({ previews, mergePreviews, releases, defaultBranch }: Pipeli
           `GitLab cannot delay a job for the soak of ${environment}. Afterwards, start its job by hand or wait for the daily schedule.`,
       ),
     ...(approved.length > 0 ? [protect] : []),
-    `Under Build > Pipeline schedules, add a daily schedule for ${defaultBranch}.`,
+    `Under Build > Pipeline schedules, add a daily schedule for ${defaultBranch}. It needs no variables.`,
   ];
 }
 
-/** @param stage the pipeline stage that gets the jobs. */
-export const gitlab = (stage: string): Host => ({
+const maskStep = `GitLab cannot mask a value with whitespace, such as a JSON key, or with fewer than ${gitlabLimits.minMaskedLength} characters. Make those visible: Lockkeeper still hides secrets in its own output.`;
+
+/**
+ * @param stage the pipeline stage that gets the jobs.
+ * @param hasInputs whether the project's GitLab is known to have job inputs.
+ */
+export const gitlab = (stage: string, hasInputs: boolean): Host => ({
   path: gitlabPath,
   sourceKey: 'package',
+  limits: gitlabLimits,
   secretsStep:
-    'Under Settings > CI/CD > Variables, add these variables, masked and not expanded, for each environment scope:',
-  text: (pipeline, source) => text(pipeline, source, stage),
+    'Under the project’s Settings > CI/CD > Variables, add these variables, masked and not expanded, for each environment scope. Clear "Protect variable" where it says not protected:',
+  text: (pipeline, source) => text(pipeline, source, stage, hasInputs ? fromInputOrVariable : fromVariable),
   secretGroups,
-  otherSteps,
+  otherSteps: (pipeline) => [maskStep, ...otherSteps(pipeline), fieldStep(hasInputs), ...sizeSteps(pipeline)],
 });

@@ -1,4 +1,5 @@
 import type { DatabaseRole } from '../../../../shared/table/side.ts';
+import type { HostLimits } from './host-limits.ts';
 import type { Pipeline } from './pipeline.ts';
 import type { Source } from './source.ts';
 
@@ -17,6 +18,7 @@ export interface Host {
   /** Of the generated file, from the repository root. */
   readonly path: string;
   readonly sourceKey: keyof Source;
+  readonly limits: HostLimits;
   /** Introduces the secret groups. */
   readonly secretsStep: string;
   text(pipeline: Pipeline, source: string): string;

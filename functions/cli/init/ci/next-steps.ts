@@ -13,13 +13,12 @@ export function remainingSteps(
   host: Host,
   pipeline: Pipeline,
   groups: readonly SecretGroup[],
-  placeholder: string | undefined,
+  sourceRows: readonly string[],
 ): string[] {
-  const pin = `Replace ${placeholder} in ${host.path}: push a copy of Lockkeeper to your host, and pass --ci-source <owner>/lockkeeper@<commit>, or @action-v<version> for a release.`;
   const steps = [
     [
       say(anyReader, { verb: 'validate', to: 'check the plan' }, 'If you change it, run this command again.'),
-      ...(placeholder ? [pin] : []),
+      ...sourceRows,
     ],
     [
       say(anyReader, {

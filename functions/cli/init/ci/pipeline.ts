@@ -9,6 +9,7 @@ import type {
   Policy,
   PolicyPlan,
   Soak,
+  WaitForPolicy,
 } from '../../../../shared/model/config/policy.ts';
 import { activateLines } from '../../../../shared/plan/activate.ts';
 import { requiredChecks } from '../../../../shared/policy/checks/wait-for.ts';
@@ -19,6 +20,7 @@ import { placeholderRelease } from '../../checkout/release.ts';
 import { stateVariable } from '../../checkout/state-variables.ts';
 import { type Runtime, runtimesOf } from '../../ci/runtimes.ts';
 import { accessOf, readAccessOf } from './access.ts';
+import { type JobTime, jobTimeOf } from './job-time.ts';
 import { type PinnedProgram, programsOf } from './programs.ts';
 
 export type ReadPlan = PolicyPlan & { readonly plan: Plan };
@@ -40,8 +42,7 @@ export interface Target {
   readonly programs: readonly PinnedProgram[];
   /** The interpreters that its lines start. */
   readonly runtimes: readonly Runtime[];
-  /** How long a job that plans may take, if it rehearses migrations. */
-  readonly planningMinutes?: number | undefined;
+  readonly time: JobTime;
   readonly after?: EnvironmentPolicy['after'];
   /** What a commit must pass here, for all the environments that follow. */
   readonly soak?: Soak | undefined;
@@ -81,6 +82,10 @@ export const environmentsOf = ({ previews, releases }: Pipeline): Target[] =>
     programs: [...new Map(group.flatMap(({ programs }) => programs).map((one) => [one.program.name, one])).values()],
     runtimes: [...new Set(group.flatMap(({ runtimes }) => runtimes))],
     checks: group.flatMap(({ checks }) => checks),
+    time: {
+      worstMinutes: Math.max(...group.map(({ time }) => time.worstMinutes)),
+      declaredMinutes: Math.max(...group.map(({ time }) => time.declaredMinutes)),
+    },
   }));
 
 /** The target that a plan must pass before this one. */
@@ -137,9 +142,12 @@ function targetOf({ root, policy }: Project, environment: string, plans: readonl
     const rehearsals = plannedRehearsals({ registry }, policy, { ...plan, environment, lines });
     const users = [...lines, ...rehearsals.flatMap(({ accounts }) => accounts)];
     const access = accessOf(environment, users, settings, notifySecrets(policy, environment));
-    return { name, path, lines, rehearsals, access };
+    return { name, path, lines, rehearsals: rehearsals.length, access };
   });
   const { programs, notes } = programsOf(root, active, settings);
+  const lines = active.flatMap((plan) => plan.lines);
+  const waitFor = waitForOf(policy, environment, lines);
+  const upstream = settings.after && environmentPolicy(policy, settings.after.environment);
   return {
     environment,
     isProtected: isProtected(policy, environment),
@@ -149,16 +157,12 @@ function targetOf({ root, policy }: Project, environment: string, plans: readonl
       variables: [stateVariable, ...access.variables],
     })),
     programs,
-    runtimes: runtimesOf(active.flatMap(({ lines }) => lines)),
-    planningMinutes: planningMinutes(Math.max(...active.map(({ rehearsals }) => rehearsals.length)), settings),
+    runtimes: runtimesOf(lines),
+    time: jobTimeOf(active, settings, waitFor?.timeoutMs ?? 0, upstream),
     after: settings.after,
     soak: soakIn(policy, environment),
     limits: settings.previews,
-    checks: checksOf(
-      policy,
-      environment,
-      active.flatMap(({ lines }) => lines),
-    ),
+    checks: [...new Set(waitFor?.checks.map(({ name }) => name))],
     notes: [...active.flatMap(({ access }) => access.notes), ...notes],
   };
 }
@@ -188,17 +192,13 @@ const unusedOptIns = ({ environments }: Policy, mergePreviews: readonly Target[]
     .filter(([name, { plansInCi }]) => plansInCi && !mergePreviews.some(({ environment }) => environment === name))
     .map(([name]) => `${name} gets no merge preview: only a protected environment that a push releases can have one.`);
 
-/** Each rehearsal may use its command's whole time limit, one after the other. An hour is left for the rest. */
-const planningMinutes = (rehearsals: number, { commands }: EnvironmentPolicy): number | undefined =>
-  commands && rehearsals > 0 ? 60 + rehearsals * Math.ceil(commands.timeLimitMs / 60_000) : undefined;
-
-function checksOf(policy: Policy, environment: string, lines: readonly ActiveLine[]): string[] {
+function waitForOf(policy: Policy, environment: string, lines: readonly ActiveLine[]): WaitForPolicy | undefined {
   const release = placeholderRelease(environment, {});
   const written = lines.flatMap(
     ({ adapter, op, params, provider }) =>
       registry.find(adapter, op)?.writesEnvironment(params, provider, release) ?? [],
   );
-  return [...new Set(requiredChecks(policy, [environment, ...written])?.checks.map(({ name }) => name))];
+  return requiredChecks(policy, [environment, ...written]);
 }
 
 const protectedPreviewNote = ({ environment }: Target): string =>

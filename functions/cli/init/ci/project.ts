@@ -7,6 +7,7 @@ import type { Plan } from '../../../../shared/model/config/plan.ts';
 import type { Policy, PolicyPlan } from '../../../../shared/model/config/policy.ts';
 import { planSpellings } from '../../../../shared/plan/plan-path.ts';
 import { readPlan } from '../../../../shared/plan/read/read.ts';
+import { hostedAddress } from '../../../../shared/platform/git/remote-address.ts';
 import { policyOf, policyPath } from '../../../../shared/policy/policy.ts';
 import { readPolicy } from '../../../../shared/policy/read/read.ts';
 import { quoted } from '../../../../shared/text/quoted.ts';
@@ -63,6 +64,17 @@ export async function readProject(cwd: string, planPath: string | undefined, dra
   const unsafe = [defaultBranch, ...plans.map(({ path }) => path)].find((text) => /\$\{\{|\$\[\[|\p{Cc}/u.test(text));
   if (unsafe !== undefined) throw usageError(`A CI host would read ${quoted(unsafe)} as an expression.`, 'Rename it.');
   return { root, defaultBranch, policy, plans, notes };
+}
+
+/** The host of the repository's remote, in lower case. Both vendors have a second name for SSH on port 443. */
+export async function projectHostOf(root: string): Promise<string | undefined> {
+  const remote = (await localGit(root))?.remote;
+  return (
+    remote &&
+    hostedAddress(remote)
+      ?.split('/')[0]
+      ?.replace(/^(alt)?ssh\.(?=git(hub|lab)\.com$)/, '')
+  );
 }
 
 /** A repository that was not cloned does not record its default branch. If it has no `main`, it is the current one. */

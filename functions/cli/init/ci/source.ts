@@ -1,4 +1,4 @@
-/** Where a job gets Lockkeeper. It is always pinned, and never looked up by name in a registry. */
+/** Where a job gets Lockkeeper. It is always pinned, and comes from a registry only if the user names one of its versions. */
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { orUndefined, usageError } from '../../../../shared/errors/error.ts';
@@ -18,19 +18,31 @@ export const placeholderSource: Required<Source> = {
   package: 'git+https://HOST/OWNER/lockkeeper.git#COMMIT',
 };
 
-/** @throws LockkeeperError USAGE */
+const placeholderRow =
+  /^[^#\n]*\b(?:uses|LOCKKEEPER_PACKAGE): *["']?((?:[^\s"']*[/@#])?(?:OWNER|HOST|COMMIT)(?![\w.-])[^\s"']*)/m;
+
+/** A workflow's source, if it has a word that the manual and {@link placeholderSource} use in place of a name. */
+export const placeholderIn = (workflow: string): string | undefined => placeholderRow.exec(workflow)?.[1];
+
+/** Only an exact version: a range or a tag could change what runs with production's secrets. */
+export const isOnNpm = (spec: string): boolean => /^(@[\w.-]+\/)?lockkeeper@\d+\.\d+\.\d+(-[\w.-]+)?$/.test(spec);
+
+/** Undefined for a file, and for a version on npm. */
+export const hostOfPackage = (spec: string): string | undefined => URL.parse(spec)?.hostname.toLowerCase() || undefined;
+
+/** A repository without a host is on github.com. @throws LockkeeperError USAGE */
 export function parseSource(text: string): Source {
   const [, repository, ref] = /^(\w[\w.-]*\/[\w.-]+)@([\w./-]+)$/.exec(text) ?? [];
   const source = ref ? inRepository(`github.com/${repository}`, ref) : fromAddress(text);
   if (source) return source;
   throw usageError(
-    '--ci-source must be a repository with a commit, or the address of a tarball, without credentials.',
-    'Pass owner/lockkeeper@<commit>, git+https://<host>/<owner>/lockkeeper.git#<commit> or https://<host>/<name>.tgz.',
+    '--ci-source must be a repository with a commit, the address of a tarball without credentials, or an exact version on npm.',
+    'For GitHub, pass <owner>/lockkeeper@<commit>. For GitLab, pass git+https://<host>/<group>/lockkeeper.git#<commit>, https://<host>/<name>.tgz or lockkeeper@<version>.',
   );
 }
 
 function fromAddress(text: string): Source | undefined {
-  if (/^(https:\/\/|\.{0,2}\/)[\w.:/%+-]+\.tgz$/.test(text)) return { package: text };
+  if (isOnNpm(text) || /^(https:\/\/|\.{0,2}\/)[\w.:/%+-]+\.tgz$/.test(text)) return { package: text };
   const [, address, ref] = /^(?:git\+)?https:\/\/([^@#]+?)(?:\.git)?#(.+)$/.exec(text) ?? [];
   return address && ref ? inRepository(address, ref) : undefined;
 }
