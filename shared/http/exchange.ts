@@ -57,12 +57,13 @@ export async function exchange(
   deadline: AbortSignal,
   send: Fetch,
 ): Promise<Attempt> {
+  const hasAgent = Object.keys(request.headers).some((name) => name.toLowerCase() === 'user-agent');
   try {
     const response = await send(url, {
       method: request.method,
       headers: {
         accept: 'application/json',
-        'user-agent': 'lockkeeper',
+        ...(!hasAgent && { 'user-agent': 'lockkeeper' }),
         ...request.headers,
         ...(request.body === undefined ? {} : { 'content-type': request.body.type }),
       },

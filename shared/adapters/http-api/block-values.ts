@@ -13,7 +13,7 @@ export const credentialVariable = matching(
 
 /** Headers that the HTTP client sets or that control the connection. */
 const reservedHeaders =
-  /^(accept-encoding|connection|content-length|content-type|cookie|expect|host|keep-alive|te|trailer|transfer-encoding|upgrade|user-agent)$/i;
+  /^(accept-encoding|connection|content-length|content-type|cookie|expect|host|keep-alive|te|trailer|transfer-encoding|upgrade)$/i;
 export const headerName = matching(
   /^[A-Za-z0-9!#$%&'*+.^_|~-]+$/,
   'expected a header name, such as `X-Api-Key`',

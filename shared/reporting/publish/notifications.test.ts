@@ -272,6 +272,13 @@ describe('delivery', () => {
     expect(harness.receivers.posted[1]?.url).toMatch(/\?wait=true$/);
   });
 
+  test('only Discord gets the User-Agent that it demands', async () => {
+    const harness = hooked();
+    await preview(harness, 'one', [entryFor('discord'), entryFor('slack')]);
+    const sent = harness.receivers.posted.map(({ headers, status }) => `${status} ${headers['user-agent']}`);
+    expect(sent.sort()).toEqual([expect.stringMatching(/^200 DiscordBot \(https:\S+, \d\)$/), '200 lockkeeper']);
+  });
+
   test('one receiver’s rate limit does not delay the retries of another', async () => {
     const harness = hooked();
     const limited = { status: 429, headers: { 'retry-after': '7200' } };

@@ -179,6 +179,15 @@ test('both forms of an action plan the same change', () => {
   );
 });
 
+test.each(['User-Agent', 'user-agent'])('a header %s replaces the default, as Discord’s API demands', async (name) => {
+  const agent = 'DiscordBot (https://acme.example, 1)';
+  const line = { op: 'action', request: { method: 'GET', path: '/me' }, outputs: { agent: '' } };
+  const { op, params, call } = connect(({ headers }) => Response.json(headers.get('user-agent')), line, {
+    headers: { [name]: agent },
+  });
+  expect(await op.action?.send(params, call, 'key')).toEqual({ agent });
+});
+
 test('an action’s URL gets only its own headers, and obeys the host policy', async () => {
   const request = { method: 'GET', url: 'https://app.example?a=1', headers: { 'X-Bypass': 'b' } };
   const line = { op: 'action', api: undefined, request, outputs: { names: '' } };

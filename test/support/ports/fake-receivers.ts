@@ -23,13 +23,17 @@ export interface FakeReceivers {
   keep(): () => void;
 }
 
+/** Discord documents that it may block a User-Agent that is not `DiscordBot (<url>, <version>)`. */
+const isBlockedByDiscord = ({ pathname }: URL, headers: Readonly<Record<string, string>>): boolean =>
+  pathname.startsWith('/discord/') && !/^DiscordBot \(https:\S+, \S+\)/.test(headers['user-agent'] ?? '');
+
 export function fakeReceivers(): FakeReceivers {
   const self: FakeReceivers = {
     posted: [],
     answer: () => ({ status: 200 }),
     async fetch(input, { headers = {}, body = '' } = {}) {
       const url = new URL(input);
-      const answer = self.answer(url);
+      const answer = isBlockedByDiscord(url, headers) ? { status: 403, text: 'error code: 1010' } : self.answer(url);
       self.posted.push({ url: url.href, headers, body, status: answer.status });
       return directResponse(url, answer.status, answer.headers ?? {}, answer.text ?? '') as FetchResponse;
     },

@@ -54,6 +54,11 @@ interface Endpoint {
 /** For all attempts together. A command gives its last jobs ten seconds before it exits. */
 const timeLimitMs = (mode: Ports['mode']): number => (modeTraits[mode].hasTimers ? 15_000 : 8_000);
 
+/** Discord may block a User-Agent of any other form: https://docs.discord.com/developers/reference#user-agent */
+const requiredHeaders: Partial<Record<Receiver['format'], Readonly<Record<string, string>>>> = {
+  discord: { 'user-agent': 'DiscordBot (https://www.npmjs.com/package/lockkeeper, 1)' },
+};
+
 /** Resolves the receiver's secrets and checks their form. */
 export async function openEndpoint(
   ports: Omit<PostPorts, 'clock'>,
@@ -112,7 +117,7 @@ async function post(
   const send = (listed && (await receivers.privateHost?.(repository, environment, listed))) ?? receivers.fetch;
   const deadline = AbortSignal.timeout(timeLimitMs(mode));
   for (let attempt = 0; ; attempt += 1) {
-    const headers = keys ? signatureHeaders(keys, detail.id, clock.now(), text) : {};
+    const headers = keys ? signatureHeaders(keys, detail.id, clock.now(), text) : (requiredHeaders[format] ?? {});
     const result = await exchange(url, { method: 'POST', headers, body }, deadline, send);
     if (result.kind !== 'answered') return result;
     // A chat service cannot recognize a message that it has already posted.
