@@ -23,7 +23,11 @@ const usefulActions: Readonly<Record<string, readonly string[]>> = {
   check_run: ['rerequested', 'requested_action'],
   check_suite: ['rerequested'],
   issue_comment: ['created'],
+  issues: ['edited', 'closed', 'deleted', 'transferred', 'unlabeled'],
+  merge_group: ['checks_requested'],
   pull_request: ['opened', 'reopened', 'synchronize', 'closed', 'edited'],
+  // A run that waits for a status reads it from GitHub at the next sweep.
+  status: [],
 };
 
 /**
@@ -49,13 +53,13 @@ export async function redeliverFailedWebhooks(ports: Ports, deadline: number): P
   const from = lost.reduce((oldest, attempts) => Math.min(oldest, attempts.at(-1)?.at ?? oldest), now - overlapMs);
   await write(ports, deliveriesKey, { put: { format: 1, from } }, always);
   const due = lost.flatMap(([newest]) => (newest && newest.at <= now - minAgeMs ? [newest] : []));
-  // Comparing state recovers pushes and pull requests too. Only a redelivery recovers a command or a click.
-  const asked = due.toSorted((a, b) => Number(isState(a)) - Number(isState(b))).slice(0, limits.asked);
+  // Comparing state recovers pushes and pull requests too, and deployments can be many. Only a redelivery recovers a command or a click.
+  const asked = due.toSorted((a, b) => Number(canWait(a)) - Number(canWait(b))).slice(0, limits.asked);
   for (const { id } of asked) await deliveries.redeliver(id);
   return asked.length;
 }
 
-const isState = ({ event }: Delivery): boolean => event === 'push' || event === 'pull_request';
+const canWait = ({ event }: Delivery): boolean => ['push', 'pull_request', 'deployment_status'].includes(event ?? '');
 
 /** `attempts` is sorted newest first. If the first attempt is before the stored time, an earlier poll has finished with the event. */
 function isLost(attempts: readonly Delivery[]): boolean {

@@ -223,6 +223,32 @@ describe('a busy organisation', () => {
     expect(harness.code.askedAgain).toEqual(['lost-3000']);
   });
 
+  test.each([
+    ['status', undefined, 0],
+    ['check_suite', 'completed', 0],
+    ['issues', 'opened', 0],
+    ['merge_group', 'destroyed', 0],
+    ['deployment_status', 'created', 19],
+    ['push', undefined, 19],
+  ])('has a lost command redelivered first, behind many lost %s events', async (event, action, others) => {
+    const harness = createHarness();
+    const at = harness.clock.now() - 6 * minute;
+    for (let count = 0; count < 50; count += 1)
+      harness.code.deliveries.push({
+        id: `${count}`,
+        guid: `${count}`,
+        at,
+        status: 503,
+        event,
+        ...(action && { action }),
+      });
+    const command = { id: 'command', guid: 'command', event: 'issue_comment', action: 'created' };
+    harness.code.deliveries.push({ ...command, at: at - minute, status: 503 });
+    await poll(harness);
+    expect(harness.code.askedAgain[0]).toBe('command');
+    expect(harness.code.askedAgain).toHaveLength(1 + others);
+  });
+
   test('has its deliveries read back only to the previous sweep, or to an event that is still lost', async () => {
     const harness = createHarness();
     addDelivery(harness, 'lost', 502, 100);
