@@ -24,6 +24,11 @@ export const signInEdits = {
     for (const issued of [signIn.codes, signIn.tokens])
       for (const [key, owner] of Object.entries(issued)) if (owner.login === login) delete issued[key];
   }),
+  /** Another account installs the App, and refuses every user's token, as an IP allow list does. */
+  'github.forbiddenInstallation': edit(z.strictObject({ id: z.int() }), ({ id }, ctx) => {
+    const signIn = signInOf(ctx);
+    signIn.forbidden = [...(signIn.forbidden ?? []), id];
+  }),
   'github.visibility': repositoryEdit({ private: z.boolean() }, (input, place) => {
     place.private = input.private;
   }),

@@ -1,5 +1,8 @@
 import { createHash } from 'node:crypto';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { systemClock } from '../../../shared/platform/clock.ts';
+import { githubSend } from '../../../shared/platform/github/client/send.ts';
+import { listCollaborations } from '../../../shared/platform/github/client/signed-in-user.ts';
 import { type Sim, startSim } from '../sim.ts';
 import { githubIds } from './seed.ts';
 
@@ -97,6 +100,28 @@ describe('a user access token', () => {
     expect(await (await get(token, listing)).json()).toMatchObject({
       repositories: [{ full_name: 'acme/storefront', permissions: { push: true, maintain: false } }],
     });
+  });
+
+  test('still gives the console the other repositories if one installation answers 403', async () => {
+    const list = async (login: string) =>
+      listCollaborations(githubSend({ baseUrl: sim.urls.github, clock: systemClock }), await tokenFor(login));
+    sim.control.edit('github.forbiddenInstallation', { id: 77 });
+    expect(await list('kim')).toMatchObject([{ repository: { name: 'storefront' }, permission: 'write' }]);
+    await expect(list('sam')).rejects.toThrow('IP allow list');
+  });
+
+  test.each([
+    [401, {}, 'PROVIDER_AUTH'],
+    [403, { 'retry-after': '60' }, 'PROVIDER_AGAIN'],
+  ])('is not given a partial list if one installation answers %i with %j', async (status, headers, code) => {
+    sim.control.edit('github.forbiddenInstallation', { id: 77 });
+    const send = githubSend({
+      baseUrl: sim.urls.github,
+      clock: systemClock,
+      fetch: async (url, init) =>
+        String(url).includes('/installations/77/') ? Response.json({}, { status, headers }) : fetch(url, init),
+    });
+    await expect(listCollaborations(send, await tokenFor('kim'))).rejects.toMatchObject({ code });
   });
 
   test('lets an outsider read a public repository, but does not list it', async () => {

@@ -44,6 +44,8 @@ export interface SignIn {
   readonly callbackUrls: string[];
   /** Logins that have authorized the App. */
   authorized: readonly string[];
+  /** Ids of the App's installations in other accounts, which are listed for every user but answer 403. */
+  forbidden?: number[];
   /** Codes that have not been exchanged yet. */
   readonly codes: Record<string, Issued & { readonly redirectUri: string; readonly challenge: string | null }>;
   /** User access tokens. */

@@ -51,13 +51,16 @@ export const userRoutes: Routes<Context> = {
   'GET /user/installations': asUser((request, ctx, login) => {
     const installations = repositoriesOf(ctx, login)
       .slice(0, 1)
-      .map((first) => installationShape(ctx, first));
+      .map((first): Json => installationShape(ctx, first))
+      .concat((ctx.state.signIn?.forbidden ?? []).map((id) => ({ id })));
     return pageOf(request, ctx, installations, (items) => ({
       total_count: installations.length,
       installations: items,
     }));
   }),
   'GET /user/installations/:installation/repositories': asUser((request, ctx, login) => {
+    if (ctx.state.signIn?.forbidden?.includes(Number(request.params['installation'])))
+      return githubError(403, 'The organization has an IP allow list enabled.');
     const repositories = repositoriesOf(ctx, login);
     if (Number(request.params['installation']) !== ctx.state.app.installationId || repositories.length === 0)
       return notFound();

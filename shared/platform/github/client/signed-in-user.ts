@@ -1,5 +1,7 @@
 /** What GitHub says about the user who holds a user access token of the App. */
 import { z } from 'zod';
+import { requestOf } from '../../../errors/details.ts';
+import { hasCode, problemOf } from '../../../errors/error.ts';
 import { orAbsent } from '../../../http/absent.ts';
 import type { Permission, Repository } from '../../../ports/code-host.ts';
 import { inBatches } from '../../../table/write.ts';
@@ -63,22 +65,33 @@ async function allPages<T extends { readonly total_count: number }>(
 export const readUser = (send: GithubSend, token: string): Promise<GithubUser> =>
   read(send, token, 'GET /user', userResponse);
 
+/** A rate limit can also have status 403, but gets another code. */
+const isForbidden = (error: unknown): boolean =>
+  hasCode(error, 'PROVIDER_AUTH') && requestOf(problemOf(error)).status === 403;
+
 /**
  * The App's repositories in which the user has a role. Reading a repository would not do, because that succeeds for every public one.
+ * Leaves out an account that refuses the user, unless all do.
  * https://docs.github.com/en/rest/apps/installations#list-repositories-accessible-to-the-user-access-token
  * @throws as {@link readUser} does.
  */
 export async function listCollaborations(send: GithubSend, token: string): Promise<Collaboration[]> {
   const installed = await allPages((paging) => read(send, token, 'GET /user/installations', installationPage, paging));
-  const pages = await inBatches(
-    installed.flatMap(({ installations }) => installations),
-    ({ id }) =>
-      orAbsent(
-        allPages((paging) =>
-          read(send, token, 'GET /user/installations/{id}/repositories', repositoryPage, { id, ...paging }),
-        ),
+  const installations = installed.flatMap((page) => page.installations);
+  const refusals: unknown[] = [];
+  const pages = await inBatches(installations, ({ id }) =>
+    orAbsent(
+      allPages((paging) =>
+        read(send, token, 'GET /user/installations/{id}/repositories', repositoryPage, { id, ...paging }),
       ),
+    ).catch((error: unknown) => {
+      if (!isForbidden(error)) throw error;
+      refusals.push(error);
+      return undefined;
+    }),
   );
+  // GitHub's reason helps the user more than an empty list.
+  if (refusals.length > 0 && refusals.length === installations.length) throw refusals[0];
   return pages
     .flatMap((found = []) => found.flatMap(({ repositories }) => repositories))
     .map(({ id, owner, name, default_branch: defaultBranch, permissions = {} }) => ({
