@@ -53,6 +53,19 @@ it('an update and a restore keep a parameter’s other settings, and never offer
   expect(Object.values(state().parameters)).toMatchObject([{ ...set, Value: 'new' }]);
 });
 
+it('a create waits 30 seconds for a deleted name, but not for a parameter that exists', async () => {
+  const { apply, control } = await open('ssm_parameter');
+  control.set({ aws: { strictParameters: true } });
+  await (await apply({ name: '/shop/a', value: 'v' })).destroy();
+  await expect(apply({ name: '/shop/a', value: 'v' })).rejects.toMatchObject({ code: 'PROVIDER_AGAIN' });
+
+  control.edit('aws.parameter', { name: '/shop/b', set: { Value: 'theirs' } });
+  control.rule({ on: 'GET /GetParameter', fail: { status: 400, code: 'ParameterNotFound' }, times: 1 });
+  await expect(apply({ name: '/shop/b', value: 'v' })).rejects.toMatchObject({
+    problem: { code: 'PROVIDER_CONFLICT', details: { exists: true } },
+  });
+});
+
 it('a secret is encrypted unless the line says otherwise, which gets a warning', async () => {
   const { apply, state } = await open('ssm_parameter');
   const value = { secret: 'env://KEY' };

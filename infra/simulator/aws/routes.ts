@@ -7,6 +7,7 @@
  * - W4 UpdateUserPoolClient resets each setting that it is not sent. The default redirect must be a callback URL. Verified.
  * - W5 PutBucketCors replaces all rules, takes 1 to 100, and needs a checksum. Without rules, a read is a 404. The write verified; the read not.
  * - W6 A read of CORS rules can lag behind a write. Not verified.
+ * - W7 AWS documents that a parameter in a hierarchy cannot change its type, and asks for 30 seconds between a delete and a create. The fake refuses both only with `strictParameters`, because AWS is also reported to accept a new type. The error after a delete is not documented.
  */
 import { createHash } from 'node:crypto';
 import { type Json, objectOf, ok, type SimRequest, type SimResponse } from '../kit/message.ts';
@@ -37,9 +38,10 @@ export const awsRoutes: Routes<Context> = {
     return ok({ Parameters: Value ? [{ ...found, Policies: policies }] : [] });
   },
   'POST /PutParameter': putParameter,
-  'POST /DeleteParameter': (request, { state }) => {
+  'POST /DeleteParameter': (request, { state, now }) => {
     if (!state.parameters[parameterKey(request)]) return jsonError('ParameterNotFound');
     delete state.parameters[parameterKey(request)];
+    if (state.settings.strictParameters) state.deletedAt = { ...state.deletedAt, [parameterKey(request)]: now };
     return ok({});
   },
   'GET /DescribeUserPoolClient': withClient(() => undefined),
@@ -73,10 +75,13 @@ export const awsRoutes: Routes<Context> = {
   }),
 };
 
-function putParameter(request: SimRequest, { state }: Context): SimResponse {
+function putParameter(request: SimRequest, { state, now }: Context): SimResponse {
   const { Overwrite, ...sent } = inputOf(request);
   const found = state.parameters[parameterKey(request)];
-  if (found && !Overwrite) return jsonError('ParameterAlreadyExists');
+  const isHeld = now < (state.deletedAt?.[parameterKey(request)] ?? Number.NEGATIVE_INFINITY) + 30_000;
+  if (found ? !Overwrite : isHeld) return jsonError('ParameterAlreadyExists');
+  const isRetyped = found && found['Type'] !== sent['Type'] && String(sent['Name']).lastIndexOf('/') > 0;
+  if (isRetyped && state.settings.strictParameters) return jsonError('HierarchyTypeMismatchException');
   const isSecure = sent['Type'] === 'SecureString';
   const isDowngrade = found?.['Tier'] === 'Advanced' && sent['Tier'] !== 'Advanced';
   if (!sent['Value'] || (sent['KeyId'] !== undefined && !isSecure) || isDowngrade)

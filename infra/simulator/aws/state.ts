@@ -7,6 +7,8 @@ export const settings = z.strictObject({
   anyParent: z.boolean(),
   /** How many reads after a write still return a bucket's former CORS rules. */
   staleReads: z.int().min(0),
+  /** Refuses a change of type in a hierarchy, and a deleted parameter's name for 30 seconds (W7). */
+  strictParameters: z.boolean().optional(),
 });
 
 interface Bucket {
@@ -18,6 +20,8 @@ interface Bucket {
 export interface AwsState {
   /** By region and name. */
   readonly parameters: Record<string, Json>;
+  /** When each parameter was deleted, in epoch ms. Kept only with `strictParameters`. */
+  deletedAt?: Record<string, number>;
   /** By `<pool>/<client>`. */
   readonly clients: Record<string, Json>;
   readonly buckets: Record<string, Bucket>;

@@ -1,9 +1,10 @@
 /** Requests to Systems Manager Parameter Store. */
 import { z } from 'zod';
-import { LockkeeperError } from '../../errors/error.ts';
+import { hasCode, LockkeeperError, problemOf, withAdvice } from '../../errors/error.ts';
 import { orAbsent } from '../../http/absent.ts';
 import type { OpCall } from '../../model/op/call.ts';
 import { refusedAsExisting } from '../http/refused-create.ts';
+import { awsCodeOf } from '../sigv4/responses.ts';
 import { operation } from './provider.ts';
 
 const parameter = z.object({ Name: z.string(), Type: z.string(), Value: z.string(), Version: z.number() });
@@ -32,6 +33,8 @@ export type ParameterWrite = Pick<Parameter, 'Type' | 'Value'> & Pick<Metadata, 
 const page = z.object({ Parameters: z.array(metadata), NextToken: z.string().nullish() });
 const written = z.object({ Version: z.number() });
 const maxPages = 1000;
+/** How long AWS asks to wait between deleting a parameter and creating one of its name. */
+const afterDeleteMs = 30_000;
 
 /** `name` and `/name` are one parameter. */
 export const fullName = (name: string): string => name.replace(/^\/?/, '/');
@@ -50,7 +53,7 @@ export async function readParameter({ http }: OpCall, Name: string): Promise<Par
  * @throws LockkeeperError PROVIDER_AGAIN until it shows this version.
  */
 export async function readMetadata(call: OpCall, { Name, Version }: Parameter): Promise<Metadata> {
-  const Values = [...new Set([Name, fullName(Name), Name.replace(/^\/(?!.*\/)/, '')])];
+  const Values = spellingsOf(Name);
   const search = { ParameterFilters: [{ Key: 'Name', Option: 'Equals', Values }], MaxResults: 50 };
   let NextToken: string | undefined;
   for (let pages = 0; pages < maxPages; pages++) {
@@ -67,10 +70,25 @@ export async function readMetadata(call: OpCall, { Name, Version }: Parameter): 
   });
 }
 
-export async function createParameter({ http }: OpCall, Name: string, wanted: ParameterWrite): Promise<void> {
-  await refusedAsExisting(
-    http.send(operation('AmazonSSM.PutParameter', { ...wanted, Name, Overwrite: false }, written)),
-  );
+/** @throws LockkeeperError PROVIDER_AGAIN if the name is taken but has no parameter, as after a delete by anyone. */
+export async function createParameter(call: OpCall, Name: string, wanted: ParameterWrite): Promise<void> {
+  const request = operation('AmazonSSM.PutParameter', { ...wanted, Name, Overwrite: false }, written);
+  await refusedAsExisting(call.http.send(request)).catch(async (thrown: unknown) => {
+    if (!hasCode(thrown, 'PROVIDER_CONFLICT') || (await mayExist(call, Name))) throw thrown;
+    throw new LockkeeperError({
+      code: 'PROVIDER_AGAIN',
+      message: `AWS has not yet freed the name of the deleted SSM parameter ${Name}.`,
+      details: { at: call.now() + afterDeleteMs, busy: true },
+    });
+  });
+}
+
+const spellingsOf = (name: string): string[] => [...new Set([name, fullName(name), name.replace(/^\/(?!.*\/)/, '')])];
+
+/** True if a read fails, so that someone else's parameter is never taken for the result of this create. */
+async function mayExist(call: OpCall, name: string): Promise<boolean> {
+  for (const spelling of spellingsOf(name)) if (await readParameter(call, spelling).catch(() => true)) return true;
+  return false;
 }
 
 /** Sends every setting again, because an omitted key, for one, falls back to the account's default. Tags stay by themselves. */
@@ -82,7 +100,16 @@ export async function updateParameter(call: OpCall, live: Parameter, wanted: Par
     KeyId: (wanted.Type === 'SecureString' && (wanted.KeyId || kept.KeyId)) || undefined,
     Overwrite: true,
   };
-  await call.http.send({ ...operation('AmazonSSM.PutParameter', body, written), idempotent: true });
+  await call.http
+    .send({ ...operation('AmazonSSM.PutParameter', body, written), idempotent: true })
+    .catch((thrown: unknown) => {
+      if (awsCodeOf(thrown) !== 'HierarchyTypeMismatchException') throw thrown;
+      // Deleting it unasked would lose its tags and history, and leave its readers without a value.
+      const message = `AWS refuses to change SSM parameter ${live.Name} from ${live.Type} to ${wanted.Type}.`;
+      const hint =
+        'Give the line another `name`, or recreate the line, which deletes the parameter with its tags and history.';
+      throw new LockkeeperError(withAdvice({ ...problemOf(thrown), message }, hint));
+    });
 }
 
 export async function deleteParameter({ http }: OpCall, { Name }: Parameter): Promise<void> {
