@@ -28,6 +28,14 @@ describe('AWS errors', () => {
       aws('AccessDenied', 'Access Denied', { $metadata: { httpStatusCode: 403 } }),
       'docs/guides/deploy.md',
     ],
+    [
+      'a region that the organization denies',
+      aws(
+        'AccessDenied',
+        'User: u is not authorized to perform: cloudformation:DescribeStacks with an explicit deny in a service control policy',
+      ),
+      'has one region',
+    ],
     ['no network', aws('Error', 'getaddrinfo ENOTFOUND sts.nowhere', { code: 'ENOTFOUND' }), 'AWS_REGION'],
   ])('explains %s with a hint', (_what, error, hint) => {
     for (const thrown of [error, awsRequestError('get item', error)]) {

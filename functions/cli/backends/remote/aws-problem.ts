@@ -55,7 +55,9 @@ function explain(error: unknown): { message: string; hint: string } | undefined 
       hint: 'A code works only once. Wait for the next one, then run the command again.',
     };
   if (denied.test(name) || (statusOf(error) === 403 && name !== 'NotFound')) {
-    const permissions = 'See docs/guides/deploy.md for the IAM permissions that each command needs.';
+    const permissions = /service control policy/.test(error.message)
+      ? 'A policy of the account’s organization denies this, and no IAM permission overrides it. Check AWS_REGION: a project from AWS’s new sign-up has one region, which AWS Settings shows. See docs/guides/deploy.md#in-a-new-aws-account.'
+      : 'See docs/guides/deploy.md for the IAM permissions that each command needs.';
     return { message: `AWS denied access: ${firstLine(error)}`, hint: permissions };
   }
   const code = 'code' in error ? String(error.code) : '';
