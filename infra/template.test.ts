@@ -21,9 +21,10 @@ describe('the template', () => {
     expect(synthesizeTemplate({ timing: awsTiming })).toEqual(template);
   });
 
-  it('has parameters for the allow-list, empty by default, and for concurrency', () => {
+  it('has parameters for the allow-list, empty by default, and for memory and concurrency', () => {
     expect(Object.entries(template.Parameters ?? {}).map(([name, { Default }]) => [name, Default])).toEqual([
       ['Repositories', ''],
+      ['MaxFunctionMemory', 2048],
       ['ControlConcurrency', 10],
       ['LineConcurrency', 50],
     ]);

@@ -28,3 +28,14 @@ test('a rotated GitHub App key is used after five minutes, and an unchanged one 
   expect(await keysAfter(4, 'new')).toHaveLength(1);
   expect(await keysAfter(1, 'new')).toMatchObject([{ privateKey: 'old' }, { privateKey: 'new' }]);
 });
+
+test('the GitHub client learns the function’s memory from Lambda', async () => {
+  vi.mocked(readSecret).mockResolvedValue(JSON.stringify({ appId: '1', privateKey: 'key' }));
+  const environment = {
+    AWS_REGION: 'eu-north-1',
+    GITHUB_APP_SECRET_ID: 'small',
+    AWS_LAMBDA_FUNCTION_MEMORY_SIZE: '512',
+  };
+  await createCodeHost(environment).repository({ id: '1', defaultBranch: 'main', owner: 'acme', name: 'storefront' });
+  expect(vi.mocked(githubCodeHost).mock.lastCall).toMatchObject([{ memory: 512 }]);
+});

@@ -116,9 +116,10 @@ async function connect(
 ): Promise<Connection> {
   const secret = await readSecret(secretsManager(environment), secretId);
   const kept = await earlier;
-  return kept?.secret === secret
-    ? kept
-    : { secret, host: githubCodeHost({ baseUrl, credentials: parseAppSecret(secretId, secret), clock: systemClock }) };
+  if (kept?.secret === secret) return kept;
+  const memory = Number(environment['AWS_LAMBDA_FUNCTION_MEMORY_SIZE']) || undefined;
+  const credentials = parseAppSecret(secretId, secret);
+  return { secret, host: githubCodeHost({ baseUrl, credentials, clock: systemClock, memory }) };
 }
 
 function parseAppSecret(secretId: string, text: string): { appId: string; privateKey: string } {

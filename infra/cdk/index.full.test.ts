@@ -75,6 +75,7 @@ it('applies every prop inside a stack of the user’s own', () => {
   const lockkeeper = new Lockkeeper(stack, 'Releases', {
     ...props,
     console: true,
+    maxFunctionMemory: 600,
     githubUrl: 'https://git.example.com',
     toolJobs: { vpc: new Vpc(stack, 'Vpc') as IVpc },
   });
@@ -87,6 +88,7 @@ it('applies every prop inside a stack of the user’s own', () => {
   expect(functionsWith({ GITHUB_API_URL: 'https://git.example.com/api/v3' })).toEqual(
     ['GITHUB_APP_SECRET_ID', 'CONSOLE_SECRET_ID'].flatMap((name) => functionsWith({ [name]: Match.anyValue() })),
   );
+  template.allResourcesProperties('AWS::Lambda::Function', { MemorySize: 512 });
   template.hasOutput('ConsoleUrl', { Value: stack.resolve(lockkeeper.consoleUrl) });
   template.hasOutput('GithubApiUrl', { Value: 'https://git.example.com/api/v3' });
   template.allResources('AWS::CodeBuild::Project', {
@@ -100,6 +102,7 @@ it('applies every prop inside a stack of the user’s own', () => {
 
 it.each<[string, (stack: Stack) => Partial<LockkeeperProps>]>([
   ['repositories=', () => ({ repositories: [] })],
+  ['maxFunctionMemory=', () => ({ maxFunctionMemory: 128 })],
   ['secretsPrefix=', () => ({ secretsPrefix: 'a/b' })],
   ['one to five', (stack) => ({ toolJobs: { vpc: new Vpc(stack, 'Vpc') as IVpc, environments: { production: {} } } })],
   ['HTTPS', () => ({ githubUrl: 'git.example.com' })],

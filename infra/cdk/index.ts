@@ -8,7 +8,7 @@ import type { Topic } from 'aws-cdk-lib/aws-sns';
 import { Construct } from 'constructs';
 import { githubApiUrl } from '../../shared/platform/github/client/urls.ts';
 import { addInstallation } from '../constructs/installation.ts';
-import { checkAllowListFits, checkSetting, defaultSecretsPrefix } from '../constructs/settings.ts';
+import { checkAllowListFits, checkMemoryCap, checkSetting, defaultSecretsPrefix } from '../constructs/settings.ts';
 import { awsTiming } from '../constructs/timing.ts';
 import { prepareFunctions } from './function-code.ts';
 import { placeToolJobs, separateJobsOf, type ToolJobNetwork } from './tool-job-network.ts';
@@ -24,6 +24,8 @@ export interface LockkeeperProps {
   readonly toolJobs?: ToolJobNetwork;
   /** Serves the web console, where users sign in with GitHub. Afterwards, the `aws setup` command connects it to the App. */
   readonly console?: boolean;
+  /** The most memory that a function gets, in MB, for an account that refuses 2,048. At least 512. */
+  readonly maxFunctionMemory?: number;
   /** GitHub Enterprise URL, such as `https://github.example.com`. Defaults to github.com. */
   readonly githubUrl?: string;
   /** Prefix of secret names; defaults to `lockkeeper`. Changing it later replaces the encryption keys. */
@@ -59,6 +61,9 @@ export class Lockkeeper extends Construct {
       secretsPrefix,
       ...(props.githubUrl === undefined ? {} : { githubApiUrl: githubApiUrl(props.githubUrl) }),
       console: hasConsole,
+      ...(props.maxFunctionMemory !== undefined && {
+        maxFunctionMemory: checkMemoryCap(props.maxFunctionMemory, 'maxFunctionMemory'),
+      }),
       separateJobs: separateJobsOf(props.toolJobs),
       code: { directory: prepareFunctions(this, props.adapters) },
     });

@@ -20,7 +20,10 @@ const throttle = { rateLimit: 20, burstLimit: 40 };
 /** API Gateway gives up after 30 seconds. */
 const TIMEOUT_SECONDS = 25;
 
-type ConsoleProps = Pick<FunctionsProps, 'table' | 'bucket' | 'queues' | 'secretsPrefix' | 'repositories' | 'code'>;
+type ConsoleProps = Pick<
+  FunctionsProps,
+  'table' | 'bucket' | 'queues' | 'secretsPrefix' | 'repositories' | 'code' | 'memory'
+>;
 
 /** The web console. It has an HTTP API of its own, so that a flood cannot use up the webhooks' throttle. */
 export class LockkeeperConsole extends Construct {
@@ -30,7 +33,7 @@ export class LockkeeperConsole extends Construct {
 
   constructor(scope: Construct, id: string, props: ConsoleProps) {
     super(scope, id);
-    const { table, bucket, queues, secretsPrefix, repositories, code } = props;
+    const { table, bucket, queues, secretsPrefix, repositories, code, memory } = props;
     const api = new HttpApi(this, 'Api', { description: 'The web console', createDefaultStage: false });
     this.url = addDefaultStage(this, api, throttle).url;
     const secret = signInSecret(this, secretsPrefix);
@@ -38,7 +41,7 @@ export class LockkeeperConsole extends Construct {
       entry: 'console',
       description: 'Serves the web console to users who sign in with GitHub',
       timeoutSeconds: TIMEOUT_SECONDS,
-      memoryMiB: 1024,
+      memoryMiB: memory(1024),
       environment: {
         TABLE_NAME: table.table.tableName,
         BUCKET_NAME: bucket.bucket.bucketName,

@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { maxSourceBytes } from '../../shared/iac/checkout/source-size.ts';
-import { maxUnpackedBytes } from '../../shared/iac/checkout/tar-file.ts';
+import { sourceLimitsFor } from '../../shared/iac/checkout/source-size.ts';
 import {
   actionsOf,
   arnOf,
@@ -13,6 +12,7 @@ import {
 } from '../../test/support/template/reading.ts';
 import { entries } from '../bundle.ts';
 import { synthesizeTemplate } from '../template.ts';
+import { memorySizes } from './settings.ts';
 import { awsTiming } from './timing.ts';
 
 const template = synthesizeTemplate({ timing: awsTiming });
@@ -39,10 +39,13 @@ describe('the functions', () => {
     }
   });
 
-  it('give the controller memory for the largest repository, unpacked twice, and its packed copies', () => {
-    const { properties } = functionOf(template, 'run-controller');
-    expect(Number(properties.MemorySize) * 2 ** 20).toBeGreaterThan(2 * maxUnpackedBytes + 6 * maxSourceBytes);
-  });
+  it.each(memorySizes)(
+    'give a controller of %i MB room for the largest repository, unpacked twice, and its packed copies',
+    (size) => {
+      const { packed, unpacked } = sourceLimitsFor(size);
+      expect(size * 2 ** 20).toBeGreaterThan(2 * unpacked + 6 * packed);
+    },
+  );
 
   it('each have a log group with 90-day retention', () => {
     const groups = functionsOf(template).map(({ properties }) => properties.LoggingConfig.LogGroup.Ref);

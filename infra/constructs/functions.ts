@@ -33,6 +33,7 @@ import {
   useObjects,
   useToolObjects,
 } from './grants.ts';
+import type { FitMemory } from './memory.ts';
 import {
   acknowledgeControllerWildcards,
   acknowledgeStoredPolicies,
@@ -65,6 +66,7 @@ export interface FunctionsProps {
   readonly repositories: string;
   readonly timing: Timing;
   readonly code: CodeSource;
+  readonly memory: FitMemory;
 }
 
 /** The Lambda functions, with their environment variables, permissions and event sources. */
@@ -134,12 +136,12 @@ function webhook(scope: Construct, { table, queues, secrets, repositories, code 
 }
 
 /** Must respond within three seconds, usually from a cold start. More memory gives the function more CPU. */
-function interaction(scope: Construct, { table, queues, secrets, code }: FunctionsProps): EntryFunction {
+function interaction(scope: Construct, { table, queues, secrets, code, memory }: FunctionsProps): EntryFunction {
   return new EntryFunction(scope, 'SlackInteraction', {
     entry: 'slack-interaction',
     description: 'Verifies, records and queues Slack interactions',
     timeoutSeconds: INTERACTION_TIMEOUT_SECONDS,
-    memoryMiB: 1024,
+    memoryMiB: memory(1024),
     environment: {
       TABLE_NAME: table.table.tableName,
       CONTROL_QUEUE_URL: queues.control.queueUrl,
@@ -150,12 +152,12 @@ function interaction(scope: Construct, { table, queues, secrets, code }: Functio
   });
 }
 
-function cliApi(scope: Construct, { table, bucket, queues, secrets, code }: FunctionsProps): EntryFunction {
+function cliApi(scope: Construct, { table, bucket, queues, secrets, code, memory }: FunctionsProps): EntryFunction {
   const entry = new EntryFunction(scope, 'CliApi', {
     entry: 'cli-api',
     description: 'Records commands and decisions under the IAM caller that API Gateway verified',
     timeoutSeconds: CLI_API_TIMEOUT_SECONDS,
-    memoryMiB: 1024,
+    memoryMiB: memory(1024),
     environment: {
       TABLE_NAME: table.table.tableName,
       BUCKET_NAME: bucket.bucket.bucketName,
@@ -199,7 +201,7 @@ function controller(scope: Construct, props: FunctionsProps): EntryFunction {
     description: 'Executes one control step of a run',
     timeoutSeconds: controlTimeoutOf(timing),
     // A repository is unpacked twice, to store it and for `when_changed`. At the size limit that peaks at about 1,200 MB.
-    memoryMiB: 2048,
+    memoryMiB: props.memory(2048),
     environment: {
       ...jobVariables(props, controlTimeoutOf(timing)),
       ...toolVariables(props),
@@ -239,14 +241,14 @@ function controller(scope: Construct, props: FunctionsProps): EntryFunction {
 }
 
 function worker(scope: Construct, props: FunctionsProps): EntryFunction {
-  const { table, bucket, queues, secrets, tools, timing, code } = props;
+  const { table, bucket, queues, secrets, tools, timing, code, memory } = props;
   const entry = new EntryFunction(scope, 'LineWorker', {
     entry: 'line-worker',
     recursive: true,
     description: 'Executes one line of a run',
     timeoutSeconds: timing.lineTimeoutSeconds,
     // The result of a stack's job is decrypted and validated whole. With 20,000 changes that takes 400 to 700 MB.
-    memoryMiB: 1024,
+    memoryMiB: memory(1024),
     environment: {
       ...jobVariables(props, timing.lineTimeoutSeconds),
       ...toolVariables(props),

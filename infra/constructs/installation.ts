@@ -11,10 +11,11 @@ import { LockkeeperBus } from './bus.ts';
 import { LockkeeperConsole } from './console.ts';
 import { bundlesOf, type CodeSource } from './entry-function.ts';
 import { type FunctionsProps, LockkeeperFunctions } from './functions.ts';
+import { memoryOf } from './memory.ts';
 import { LockkeeperQueues } from './queues.ts';
 import { LockkeeperSchedule } from './schedule.ts';
 import { LockkeeperSecrets } from './secrets.ts';
-import { defaultSecretsPrefix } from './settings.ts';
+import { defaultSecretsPrefix, type MemorySize } from './settings.ts';
 import { LockkeeperTable } from './table.ts';
 import { checkTiming, type Timing } from './timing.ts';
 import { LockkeeperToolProjects, type SeparateJobs } from './tool-projects.ts';
@@ -31,6 +32,8 @@ export interface InstallationProps {
   readonly separateJobs?: readonly SeparateJobs[];
   /** Adds the web console. */
   readonly console?: boolean;
+  /** Replaces the parameter that limits each function's memory. */
+  readonly maxFunctionMemory?: MemorySize;
 }
 
 interface Installation extends Pick<FunctionsProps, 'table' | 'bucket' | 'bus' | 'tools'> {
@@ -63,17 +66,19 @@ export function addInstallation(scope: Construct, props: InstallationProps): Ins
     separateJobs: props.separateJobs,
   });
   const parts = { table, bucket, queues, bus, approvals, tools, secrets };
+  const memory = memoryOf(Stack.of(scope), props.maxFunctionMemory);
   const functions = new LockkeeperFunctions(scope, 'Functions', {
     ...parts,
     secretsPrefix,
     repositories,
     timing,
     code,
+    memory,
   });
   const schedule = new LockkeeperSchedule(scope, 'Every15Minutes', functions.schedule);
   const api = new LockkeeperApi(scope, 'Api', functions);
   const web = props.console
-    ? new LockkeeperConsole(scope, 'Console', { ...parts, secretsPrefix, repositories, code })
+    ? new LockkeeperConsole(scope, 'Console', { ...parts, secretsPrefix, repositories, code, memory })
     : undefined;
   if (web) functions.controller.addEnvironment('CONSOLE_URL', web.url);
   if (githubApiUrl)

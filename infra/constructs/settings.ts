@@ -51,6 +51,28 @@ export function checkAllowListFits(
   );
 }
 
+/** The CloudFormation parameter that limits each function's memory. With the CDK's prop, an output of this name replaces it. */
+export const memoryCapName = 'MaxFunctionMemory';
+
+/** The sizes that the functions have, in MB, and therefore the caps that differ in effect. */
+export const memorySizes = [512, 1024, 2048] as const;
+export type MemorySize = (typeof memorySizes)[number];
+export const [leastMemory, , fullMemory] = memorySizes;
+/** The most that Lambda gives a function in any account, in MB. */
+export const lambdaMaxMemory = 10_240;
+
+/** The largest size within a cap, or undefined if no function fits. */
+export const memoryWithin = (cap: number): MemorySize | undefined => memorySizes.findLast((size) => size <= cap);
+
+/** @param label how the user named the setting. @throws LockkeeperError USAGE unless the cap is a size that Lambda has and the functions fit. */
+export function checkMemoryCap(cap: unknown, label: string): MemorySize {
+  const size = typeof cap === 'number' && Number.isInteger(cap) && cap <= lambdaMaxMemory && memoryWithin(cap);
+  if (size) return size;
+  throw usageError(
+    `Invalid option ${label}=${String(cap)}: use a number of MB from ${leastMemory} to ${lambdaMaxMemory}.`,
+  );
+}
+
 /** A template and its file list, with which the `aws setup` command deploys without the CDK. */
 export interface SetupPackage {
   readonly template: {

@@ -161,6 +161,7 @@ export const verbs = {
       'no-console',
       'control-concurrency',
       'line-concurrency',
+      'max-function-memory',
       'replace-slack',
       'replace-github-app',
       'replace-client-secret',

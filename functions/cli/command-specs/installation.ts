@@ -26,6 +26,9 @@ export const installationCommands = {
       flag('--secrets-prefix <prefix>', 'prefix of secret names (default: derived from the installation’s name)'),
       flag('--control-concurrency <number>', 'control steps processed at once').argParser(between(2, 1000)),
       flag('--line-concurrency <number>', 'lines processed at once').argParser(between(2, 1000)),
+      flag('--max-function-memory <MB>', 'most memory of a function, if the account caps it').argParser(
+        between(512, 10_240),
+      ),
       flag('--github-url <url>', 'GitHub Enterprise URL'),
       flag('--github-owner <account>', 'account that owns the App (default: owner of the first repository)'),
       flag('--github-app-name <name>', 'name of the new App'),

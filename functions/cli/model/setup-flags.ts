@@ -4,6 +4,8 @@ export interface SetupFlags {
   readonly secretsPrefix?: string;
   readonly controlConcurrency?: number;
   readonly lineConcurrency?: number;
+  /** In MB. */
+  readonly maxFunctionMemory?: number;
   readonly githubUrl?: string;
   readonly githubOwner?: string;
   readonly githubAppName?: string;

@@ -1,11 +1,13 @@
 import { execFileSync } from 'node:child_process';
 import { generateKeyPairSync } from 'node:crypto';
 import { inspect } from 'node:util';
+import { gzipSync } from 'node:zlib';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { demo } from '../../../infra/simulator/seed.ts';
 import { type Sim, startSim } from '../../../infra/simulator/sim.ts';
 import { type ManualClock, manualClock } from '../../../test/support/ports/manual-clock.ts';
 import type { LockkeeperError } from '../../errors/error.ts';
+import { sourceLimitsFor } from '../../iac/checkout/source-size.ts';
 import type { CheckRun, CodeHost, HostChannels, Repository } from '../../ports/code-host.ts';
 import { loadPolicy } from '../../store/repositories/load-policy.ts';
 import { githubCodeHost } from './code-host.ts';
@@ -572,6 +574,21 @@ describe('the files of a commit', () => {
     const { sha } = openPullRequest({ 'infra/main.tf': '' });
     sim.control.edit('github.rename', { name: 'shop' });
     expect(namesIn(await host.archive(repository, sha))).toContain('infra/main.tf');
+  });
+
+  it.each([
+    ['packed', () => Buffer.alloc(17 * 2 ** 20)],
+    ['unpacked', () => gzipSync(Buffer.alloc(sourceLimitsFor(512).unpacked + 1), { level: 1 })],
+  ])('are refused at a lower %s size by a function with little memory', async (_, body) => {
+    const answer: typeof fetch = async (url, init) =>
+      String(url).includes('codeload') ? new Response(body()) : fetch(url, init);
+    expect(
+      await problemOf(hostWith({ memory: 512, fetch: answer }).archive(repository, demo.mainCommit)),
+    ).toMatchObject({
+      code: 'SOURCE_TOO_LARGE',
+      message: expect.stringContaining('functions with 512 MB'),
+    });
+    expect(namesIn(await hostWith({ memory: 512 }).archive(repository, demo.mainCommit))).not.toEqual([]);
   });
 
   it('are refused above the size limit without leaking the download URL', async () => {

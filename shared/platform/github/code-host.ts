@@ -20,6 +20,8 @@ import { authorsOf, inTeam, isPerson, permissionOf } from './users.ts';
 
 export interface GithubCodeHostOptions extends GithubTransport {
   readonly credentials: GithubCredentials;
+  /** The function's memory in MB, if it runs in Lambda. It limits the size of archives. */
+  readonly memory?: number | undefined;
 }
 
 /** Default API URL. The environment variable of the same name overrides it. */
@@ -31,7 +33,7 @@ export const GITHUB_API_URL = 'https://api.github.com';
  * installed or a response is invalid.
  */
 export function githubCodeHost(options: GithubCodeHostOptions): CodeHost {
-  const { baseUrl, clock, credentials } = options;
+  const { baseUrl, clock, credentials, memory } = options;
   const send = githubSend(options);
   const identity = githubIdentity(credentials, send, clock);
   const of = (repository: Repository) => repositoryApi(repository, send, identity);
@@ -40,7 +42,7 @@ export function githubCodeHost(options: GithubCodeHostOptions): CodeHost {
     repository: (repository) => repositoryAt(of(repository)),
     prefetch: (repository, query) => prefetch(of(repository), baseUrl, repository, query),
     file: (repository, path, commit) => fileAt(of(repository), path, commit),
-    archive: (repository, commit) => archiveOf({ send, identity, baseUrl, clock }, repository, commit),
+    archive: (repository, commit) => archiveOf({ send, identity, baseUrl, clock, memory }, repository, commit),
     pullRequest: (repository, number) => pullRequestAt(of(repository), number),
     pullRequestsAt: (repository, commit) => pullRequestsWithHead(of(repository), commit),
     mergedPullRequest: (repository, commit) => pullRequestMergedAs(of(repository), commit, repository.defaultBranch),

@@ -119,6 +119,7 @@ describe('the deployment guide and its reference', () => {
     expect(secrets).toHaveLength(6);
     expect(Object.keys(template.Parameters ?? {}).filter((name) => name !== 'BootstrapVersion')).toEqual([
       'Repositories',
+      'MaxFunctionMemory',
       'ControlConcurrency',
       'LineConcurrency',
     ]);

@@ -41,6 +41,7 @@ const values: Record<string, string | true> = {
     repositories: 'acme/*',
     'control-concurrency': '5',
     'line-concurrency': '5',
+    'max-function-memory': '512',
     ci: 'github',
     'database-variable': 'DB',
     production: 'migrate,promote',

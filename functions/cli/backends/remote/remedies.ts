@@ -1,4 +1,9 @@
-import { defaultInstallation, defaultSecretsPrefix, setupDescription } from '../../../../infra/constructs/settings.ts';
+import {
+  defaultInstallation,
+  defaultSecretsPrefix,
+  memoryCapName,
+  setupDescription,
+} from '../../../../infra/constructs/settings.ts';
 import { type Reader, readerAt } from '../../../../shared/advice/reader.ts';
 import { type Advice, adviceFrom } from '../../../../shared/errors/advice.ts';
 import { shellQuote } from '../../../../shared/text/shell-quote.ts';
@@ -13,6 +18,7 @@ export interface Remedies {
   allow(repositories: string): Advice;
   setConsole(isOn: boolean): Advice;
   setConcurrency(control: number, lines: number): Advice;
+  setMemory(megabytes: number): Advice;
 }
 
 type Origin = Pick<CfnStack, 'outputs' | 'description'>;
@@ -35,6 +41,7 @@ export function remediesFor(name: string, cfnStack: Origin): Remedies {
       setConcurrency: (control, lines) => [
         { verb: 'setup', flags: { 'control-concurrency': String(control), 'line-concurrency': String(lines) } },
       ],
+      setMemory: (megabytes) => [{ verb: 'setup', flags: { 'max-function-memory': String(megabytes) } }],
     };
   }
   const deploy = (flags = ''): Advice => [cdkCommand(name, cfnStack, `deploy${flags}`)];
@@ -52,6 +59,10 @@ export function remediesFor(name: string, cfnStack: Origin): Remedies {
       ),
     setConcurrency: (control, lines) =>
       deploy(` --parameters ControlConcurrency=${control} --parameters LineConcurrency=${lines}`),
+    setMemory: (megabytes) =>
+      cfnStack.outputs[memoryCapName] === undefined
+        ? deploy(` --parameters ${memoryCapName}=${megabytes}`)
+        : [`Set the prop \`maxFunctionMemory\` to ${megabytes}.`, ...deploy()],
   };
 }
 

@@ -8,6 +8,7 @@ import { SecretsManagerClient } from '@aws-sdk/client-secrets-manager';
 import { ServiceQuotasClient } from '@aws-sdk/client-service-quotas';
 import { GetTopicAttributesCommand, SNSClient } from '@aws-sdk/client-sns';
 import { GetQueueAttributesCommand, SQSClient } from '@aws-sdk/client-sqs';
+import { memoryCapName } from '../../../../infra/constructs/settings.ts';
 import { allPages } from '../../../../shared/async/all-pages.ts';
 import { definedFields } from '../../../../shared/json/defined-fields.ts';
 import type { Environment } from '../../../../shared/platform/aws/aws-clients.ts';
@@ -103,13 +104,16 @@ export function toCfnStack(cfnStack: Stack): Required<CfnStack> {
     String(entry.ParameterKey),
     String(entry.ParameterValue),
   ]);
-  // lockkeeper/cdk has no allow-list parameter and reports the list as an output.
-  const allowList = definedFields({ Repositories: outputs['AllowedRepositories'] });
+  // lockkeeper/cdk reports its props as outputs, in place of these parameters.
+  const props = definedFields({
+    Repositories: outputs['AllowedRepositories'],
+    [memoryCapName]: outputs[memoryCapName],
+  });
   return {
     status: String(cfnStack.StackStatus),
     description: cfnStack.Description ?? '',
     outputs,
-    parameters: { ...Object.fromEntries(parameters), ...allowList },
+    parameters: { ...Object.fromEntries(parameters), ...props },
   };
 }
 

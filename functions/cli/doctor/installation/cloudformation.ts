@@ -52,10 +52,11 @@ export function cfnStackFindings(name: string, cfnStack: CfnStack | undefined, o
       ? remedies.deploy
       : ['Check --installation, or deploy it again with the tool that made it.'];
   const missing = neededOutputs.filter((output) => !cfnStack.outputs[output]);
-  if (!/^(CREATE|UPDATE|IMPORT)_COMPLETE$/.test(cfnStack.status)) {
+  const fixCause = ['Read its events in the CloudFormation console, and fix the cause.', ...deploy];
+  if (!/^(CREATE|UPDATE|UPDATE_ROLLBACK|IMPORT)_COMPLETE$/.test(cfnStack.status)) {
     const remedy = cfnStack.status.endsWith('_IN_PROGRESS')
       ? ['Wait for the CloudFormation operation to finish.']
-      : ['Read its events in the CloudFormation console, and fix the cause.', ...deploy];
+      : fixCause;
     return [failure('stack', `${name} is ${cfnStack.status}`, ...remedy)];
   }
   if (missing.length > 0) {
@@ -63,7 +64,10 @@ export function cfnStackFindings(name: string, cfnStack: CfnStack | undefined, o
     return [failure('stack', says, ...deploy)];
   }
   return [
-    passed('stack', `${name} is ${cfnStack.status}`),
+    // The status stays until the next update, although the installation works as it did before.
+    cfnStack.status === 'UPDATE_ROLLBACK_COMPLETE'
+      ? warning('stack', `${name} is ${cfnStack.status}: its last update failed and was undone`, ...fixCause)
+      : passed('stack', `${name} is ${cfnStack.status}`),
     versionFinding(cfnStack.outputs, own, remedies),
     listFinding(cfnStack.parameters['Repositories'] ?? '', remedies),
   ];

@@ -203,7 +203,7 @@ describe('lockkeeper doctor', () => {
     };
     const broken = (status: string, overrides: Partial<Probes>): Probes =>
       installed({
-        cfnStack: async () => ({ status, outputs: described, parameters: {} }),
+        cfnStack: async () => ({ status, outputs: described, parameters: { MaxFunctionMemory: '512' } }),
         concurrency: async () => 10,
         ...overrides,
       });
@@ -230,6 +230,7 @@ describe('lockkeeper doctor', () => {
       'tool code',
       'schedule',
       'concurrency',
+      'memory',
     ];
     for (const name of checks) {
       const { remedy = '' } = findings.find(({ check, remedy }) => check === name && remedy) ?? {};
@@ -468,6 +469,24 @@ describe('lockkeeper doctor', () => {
       'code that is not the one built here',
       withInstallation({ CodeHash: 'ffff000000000000' }),
       'the deployed code is ffff000000000000 and the local build is 00112233445566aa',
+    ],
+    [
+      'an update that was rolled back',
+      {
+        cfnStack: async () => ({ status: 'UPDATE_ROLLBACK_COMPLETE', outputs, parameters: { Repositories: 'acme/*' } }),
+      },
+      'its last update failed and was undone',
+    ],
+    [
+      'functions below their full size',
+      {
+        cfnStack: async () => ({
+          status: 'CREATE_COMPLETE',
+          outputs,
+          parameters: { Repositories: 'acme/*', MaxFunctionMemory: '512' },
+        }),
+      },
+      'at most 16 MiB packed',
     ],
     ['a topic without subscribers', { subscriptions: async () => 0 }, 'alarms notify no one'],
     [

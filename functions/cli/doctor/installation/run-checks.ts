@@ -8,6 +8,7 @@ import { appFindings } from './app.ts';
 import { type CliVersion, cfnStackFindings } from './cloudformation.ts';
 import { concurrencyFinding } from './concurrency.ts';
 import { consoleFindings } from './console.ts';
+import { memoryFindings } from './memory.ts';
 import type { Probes } from './probes.ts';
 import { queueFindings } from './queues.ts';
 import {
@@ -42,11 +43,11 @@ export async function runChecks(
   const cfnStack = await probes.cfnStack(name);
   const found = cfnStackFindings(name, cfnStack, own);
   if (!cfnStack || found.some(({ check, ok }) => check === 'stack' && !ok)) return found;
-  const { outputs } = cfnStack;
+  const { outputs, parameters } = cfnStack;
   const remedies = remediesFor(name, cfnStack);
   const webhookUrl = String(outputs['WebhookUrl']);
   const prefix = prefixOf(String(outputs['WebhookSecretName']));
-  const list = cfnStack.parameters['Repositories'] ?? '';
+  const list = parameters['Repositories'] ?? '';
   const secrets: SecretFindings = await secretFindings(probes, outputs).catch((error) => ({
     findings: [checkFailed('secrets', error, mask)],
   }));
@@ -85,8 +86,9 @@ export async function runChecks(
       alarmFinding(await probes.subscriptions(String(outputs['AlarmTopicArn']))),
     ])),
     ...(await attempt('concurrency', async () => [
-      concurrencyFinding(await probes.concurrency(), cfnStack.parameters, remedies),
+      concurrencyFinding(await probes.concurrency(), { parameters, hasConsole: 'ConsoleUrl' in outputs }, remedies),
     ])),
+    ...memoryFindings(parameters, remedies),
   ];
 }
 

@@ -1,3 +1,4 @@
+import type { StackEvent } from '@aws-sdk/client-cloudformation';
 import type { CfnStack } from '../../backends/remote/outputs.ts';
 import { type SetupSession, waitFor } from '../session/session.ts';
 import type { Account } from './account.ts';
@@ -24,9 +25,8 @@ export async function waitUntilStable(session: SetupSession, account: Account): 
   return cfnStack?.status === 'DELETE_COMPLETE' ? undefined : cfnStack;
 }
 
-/** The first resource that failed in the CloudFormation stack's latest operation, and why. */
-export async function failureReason(account: Account, name: string, cfnStack: CfnStack | undefined): Promise<string> {
-  const events = cfnStack ? await account.events(name) : [];
+/** The first resource that failed in an operation, and why. */
+export function failureReason(events: readonly StackEvent[]): string {
   const cause = events.find(
     (event) => event.ResourceStatus?.endsWith('_FAILED') && !/cancell?ed/.test(event.ResourceStatusReason ?? ''),
   );

@@ -105,6 +105,8 @@ it.each<[Partial<SetupInput>, object, string]>([
   [{ console: true }, {}, '`npx cdk deploy -c console=true`'],
   [{ console: false }, { ConsoleUrl: 'u' }, '`npx cdk deploy`'],
   [{ lineConcurrency: 9 }, { ConsoleUrl: 'u' }, 'LineConcurrency=9 -c console=true`'],
+  [{ maxFunctionMemory: 600 }, {}, '--parameters MaxFunctionMemory=512`'],
+  [{ maxFunctionMemory: 512 }, { MaxFunctionMemory: '1024' }, 'Set the prop `maxFunctionMemory` to 512.'],
   [{ console: true }, { AllowedRepositories: 'acme/*' }, 'Set the prop `console` to true.'],
 ])('names the CDK command that gives the wanted console (%o, %o)', async (input, outputs, hint) => {
   const account = fakeAccount(cfnStack('CREATE_COMPLETE', { TemplateHash: '', ...outputs }));

@@ -1,15 +1,26 @@
 import { isDeepStrictEqual } from 'node:util';
+import type { StackEvent } from '@aws-sdk/client-cloudformation';
 import type { SetupPackage, SetupPackages } from '../../../../infra/constructs/settings.ts';
 import { usageError } from '../../../../shared/errors/error.ts';
 import { githubSiteUrl } from '../../../../shared/platform/github/client/urls.ts';
 import { type CfnStack, requireOutputs } from '../../backends/remote/outputs.ts';
 import { isDeployedBySetup, remediesFor } from '../../backends/remote/remedies.ts';
+import { memoryCapOf } from '../../doctor/installation/memory.ts';
 import { confirm } from '../../output/prompt.ts';
 import type { Account } from '../account/account.ts';
 import { failureReason, waitUntilStable } from '../account/cloudformation-operation.ts';
 import { type SetupSession, setupFailed, stopIfInterrupted } from '../session/session.ts';
-import { type RenderedTemplate, renderTemplate, zipFunction } from './package.ts';
-import { initialSettings, type Settings, settingsOf, updatedSettings, warnAboutConcurrency } from './settings.ts';
+import { removeFailedCreation } from './failed-creation.ts';
+import { capAdvice, possibleCapText, refusedMemory, withinCap } from './memory-cap.ts';
+import { type RenderedTemplate, renderTemplate, secretNamesOf, zipFunction } from './package.ts';
+import {
+  initialSettings,
+  type Settings,
+  settingsOf,
+  updatedSettings,
+  warnAboutLimits,
+  warnAboutMemory,
+} from './settings.ts';
 import { consoleChangeText, type Summary, summarize, summaryText } from './summary.ts';
 
 export interface Deployment {
@@ -26,9 +37,10 @@ export async function deploy(session: SetupSession, account: Account, packages: 
   // A rolled-back creation leaves an empty CloudFormation stack that can only be deleted.
   const current = found?.status === 'ROLLBACK_COMPLETE' ? undefined : found;
   if (current) checkUpdatable(session, current);
+  const failed = found && !current ? await account.events(session.installation).catch(() => []) : undefined;
   const settings = current
     ? updatedSettings(session, settingsOf(current))
-    : await initialSettings(session, account.probes);
+    : await settingsAfter(session, account, failed);
   const packaged = settings.hasConsole ? packages.withConsole : packages;
   const values = { ...settings, installation: session.installation, codeBucket: account.bucket.name };
   const template = renderTemplate(packaged, values, session.functionVariables);
@@ -48,20 +60,49 @@ export async function deploy(session: SetupSession, account: Account, packages: 
   session.reporter.note(`\n${settingsText(session, account, settings, current)}\n\n${summaryText(summary)}\n`);
   if (settings.hasConsole !== (current !== undefined && settingsOf(current).hasConsole))
     session.reporter.note(consoleChangeText(settings.hasConsole));
-  await warnAboutConcurrency(session, account.probes, settings);
+  const possibleCap = !current && possibleCapText(settings);
+  if (possibleCap) session.reporter.note(possibleCap);
+  await warnAboutLimits(session, account.probes, settings);
   if (!(await isConfirmed(session))) return { action, summary };
 
   await uploadCode(session, account, Object.entries(packaged.assets));
   const templateUrl = await account.bucket.upload(`${template.hash}.json`, () => template.body);
-  if (found && !current) {
-    session.reporter.note('Deleting the empty CloudFormation stack of the failed deployment.');
-    await account.deleteStack(session.installation);
-    await waitUntilStable(session, account);
-  }
-  await account.startDeployment(action, session.installation, templateUrl, settings.parameters);
+  if (failed) await removeFailedCreation(session, account, failed, template);
+  if (!current) return { action, summary, installed: await create(session, account, template, templateUrl, settings) };
+  await account.startDeployment('update', session.installation, templateUrl, settings.parameters);
   const installed = await waitForSuccess(session, account);
-  if (current && session.input.revertDrift) await revertDrift(session, account, installed);
+  if (session.input.revertDrift) await revertDrift(session, account, installed);
   return { action, summary, installed };
+}
+
+/** A new installation's settings, within the memory cap that an earlier attempt met. The flag overrides that cap, which may have been lifted. */
+async function settingsAfter(
+  session: SetupSession,
+  account: Account,
+  failed: readonly StackEvent[] = [],
+): Promise<Settings> {
+  const settings = await initialSettings(session, account.probes);
+  return (!session.input.maxFunctionMemory && withinCap(settings, refusedMemory(failed))) || settings;
+}
+
+/** Starts again with smaller functions if Lambda refuses their memory. An update never does: it would shrink a working installation. */
+async function create(
+  session: SetupSession,
+  account: Account,
+  template: RenderedTemplate,
+  templateUrl: string,
+  settings: Settings,
+): Promise<CfnStack> {
+  await account.startDeployment('create', session.installation, templateUrl, settings.parameters);
+  const cfnStack = await waitUntilStable(session, account);
+  const events = cfnStack?.status === 'ROLLBACK_COMPLETE' ? await account.events(session.installation) : [];
+  const cap = refusedMemory(events);
+  const smaller = withinCap(settings, cap);
+  if (!smaller) return requireSuccess(session, account, cfnStack);
+  session.reporter.note(`Lambda refused functions above ${cap} MB. Deploying again with smaller ones.`);
+  warnAboutMemory(session, smaller);
+  await removeFailedCreation(session, account, events, template);
+  return create(session, account, template, templateUrl, smaller);
 }
 
 /** CodeBuild downloads its code for every build, and CloudFormation needs the functions' code to roll an update back. */
@@ -105,7 +146,7 @@ function keepCdkInstallation(session: SetupSession, found: CfnStack): Deployment
   requireOutputs(session.installation, found.outputs);
   const message = `${session.installation} was deployed with the CDK, so setup does not update it.`;
   const remedies = remediesFor(session.installation, found);
-  const { repositories, controlConcurrency, lineConcurrency, revertDrift } = session.input;
+  const { repositories, controlConcurrency, lineConcurrency, maxFunctionMemory, revertDrift } = session.input;
   if (revertDrift) throw usageError(message, ...remedies.revertDrift);
   const wanted = updatedSettings(session, settingsOf(found));
   if (!isDeepStrictEqual(wanted, settingsOf(found))) {
@@ -116,6 +157,7 @@ function keepCdkInstallation(session: SetupSession, found: CfnStack): Deployment
       ...(controlConcurrency || lineConcurrency
         ? remedies.setConcurrency(Number(control ?? 10), Number(lines ?? 50))
         : []),
+      ...(maxFunctionMemory ? remedies.setMemory(memoryCapOf(wanted.parameters)) : []),
     ];
     throw usageError(
       message,
@@ -142,9 +184,8 @@ function checkUpdatable({ installation, version }: SetupSession, { status, outpu
     );
 }
 
-async function checkSecretNamesFree(account: Account, { resources }: RenderedTemplate): Promise<void> {
-  for (const { Properties } of resources.filter(({ Type }) => Type === 'AWS::SecretsManager::Secret')) {
-    const name = String(Properties?.['Name']);
+async function checkSecretNamesFree(account: Account, template: RenderedTemplate): Promise<void> {
+  for (const name of secretNamesOf(template)) {
     if (await account.secretExists(name))
       throw setupFailed(
         `The secret ${name} belongs to another or an earlier installation.`,
@@ -203,13 +244,20 @@ async function uploadCode(
   session.reporter.progress.clear();
 }
 
-async function waitForSuccess(session: SetupSession, account: Account): Promise<CfnStack> {
-  const cfnStack = await waitUntilStable(session, account);
+const waitForSuccess = async (session: SetupSession, account: Account): Promise<CfnStack> =>
+  requireSuccess(session, account, await waitUntilStable(session, account));
+
+async function requireSuccess(
+  session: SetupSession,
+  account: Account,
+  cfnStack: CfnStack | undefined,
+): Promise<CfnStack> {
   if (cfnStack && /^(CREATE|UPDATE)_COMPLETE$/.test(cfnStack.status)) {
     session.reporter.note(`Deployed ${session.installation}.`);
     return cfnStack;
   }
-  const reason = await failureReason(account, session.installation, cfnStack);
-  const message = `The deployment of ${session.installation} failed (${cfnStack?.status ?? 'deleted'}). ${reason}`;
-  throw setupFailed(message, 'Fix the cause, then run the command again.');
+  const events = cfnStack ? await account.events(session.installation) : [];
+  const message = `The deployment of ${session.installation} failed (${cfnStack?.status ?? 'deleted'}). ${failureReason(events)}`;
+  const cap = refusedMemory(events);
+  throw setupFailed(message, ...(cap ? capAdvice(session, cap) : ['Fix the cause, then run the command again.']));
 }

@@ -46,3 +46,8 @@ export function renderTemplate(
   const Outputs = { ...filled.Outputs, TemplateHash: { Value: hash } };
   return { hash, resources: Object.values(filled.Resources), body: JSON.stringify({ ...filled, Outputs }) };
 }
+
+export const secretNamesOf = ({ resources }: RenderedTemplate): string[] =>
+  resources
+    .filter(({ Type }) => Type === 'AWS::SecretsManager::Secret')
+    .map(({ Properties }) => String(Properties?.['Name']));

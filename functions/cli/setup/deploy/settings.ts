@@ -1,7 +1,9 @@
 import {
   checkAllowListFits,
+  checkMemoryCap,
   checkSetting,
   defaultSecretsPrefix,
+  memoryCapName,
   setupDescription,
 } from '../../../../infra/constructs/settings.ts';
 import { say } from '../../../../shared/advice/sentences.ts';
@@ -10,11 +12,13 @@ import { exceptionName } from '../../../../shared/platform/aws/aws-errors.ts';
 import { githubApiUrl } from '../../../../shared/platform/github/client/urls.ts';
 import { GITHUB_API_URL } from '../../../../shared/platform/github/code-host.ts';
 import { type CfnStack, prefixOf } from '../../backends/remote/outputs.ts';
-import { remediesFor } from '../../backends/remote/remedies.ts';
+import { installationReader, type Remedies, remediesFor } from '../../backends/remote/remedies.ts';
 import { findRemote } from '../../checkout/git/remote.ts';
 import { buildQuotaFinding } from '../../doctor/installation/build-quota.ts';
 import { concurrencyFinding, fitConcurrency } from '../../doctor/installation/concurrency.ts';
+import { memoryFindings } from '../../doctor/installation/memory.ts';
 import type { Probes } from '../../doctor/installation/probes.ts';
+import type { Finding } from '../../doctor/report.ts';
 import { ask, clientSecretInput, type SetupSession } from '../session/session.ts';
 
 export interface Settings {
@@ -82,17 +86,20 @@ function withFlags({ input, supplied }: SetupSession, base: Settings): Settings 
       }),
       ...(input.controlConcurrency && { ControlConcurrency: String(input.controlConcurrency) }),
       ...(input.lineConcurrency && { LineConcurrency: String(input.lineConcurrency) }),
+      ...(input.maxFunctionMemory && {
+        [memoryCapName]: String(checkMemoryCap(input.maxFunctionMemory, '--max-function-memory')),
+      }),
     },
   };
 }
 
 /** Reports the CodeBuild and Lambda quotas, and returns lower concurrency parameters if the defaults do not fit. */
-async function checkQuotas({ reporter, reader }: SetupSession, probes: Probes): Promise<Record<string, string>> {
+async function checkQuotas({ reporter, reader, input }: SetupSession, probes: Probes): Promise<Record<string, string>> {
   const builds = await buildQuotaFinding(probes.buildQuota);
   reporter.note(say(reader, `Quota: ${builds.says}.`, ...(builds.remedy ?? [])));
   try {
     const quota = await probes.concurrency();
-    const fit = fitConcurrency(quota, {});
+    const fit = fitConcurrency(quota, { parameters: {}, hasConsole: input.console === true });
     reporter.note(
       `Quota: the account may run ${quota} Lambda functions at once${fit ? ', so the default concurrency is lowered' : ''}.`,
     );
@@ -105,17 +112,20 @@ async function checkQuotas({ reporter, reader }: SetupSession, probes: Probes): 
   }
 }
 
-/** Warns if the concurrency flags exceed the Lambda quota. Doctor reports a quota that cannot be read. */
-export async function warnAboutConcurrency(
-  { input, reporter, installation }: SetupSession,
-  probes: Probes,
-  { parameters }: Settings,
-): Promise<void> {
-  if (!input.controlConcurrency && !input.lineConcurrency) return;
-  const { says, remedy } = concurrencyFinding(
-    await probes.concurrency().catch(() => Number.POSITIVE_INFINITY),
-    parameters,
-    remediesFor(installation, { outputs: {}, description: setupDescription }),
-  );
-  if (remedy) reporter.note(`Quota: ${says}.`);
+export const setupRemedies = ({ installation }: SetupSession): Remedies =>
+  remediesFor(installation, { outputs: {}, description: setupDescription });
+
+/** Prints the notes that doctor will have about Lambda's limits with these settings. Doctor reports a quota that cannot be read. */
+export async function warnAboutLimits(session: SetupSession, probes: Probes, settings: Settings): Promise<void> {
+  const quota = await probes.concurrency().catch(() => Number.POSITIVE_INFINITY);
+  warn(session, concurrencyFinding(quota, settings, setupRemedies(session)));
+  warnAboutMemory(session, settings);
+}
+
+export function warnAboutMemory(session: SetupSession, { parameters }: Settings): void {
+  for (const finding of memoryFindings(parameters, setupRemedies(session))) warn(session, finding);
+}
+
+function warn({ reporter, installation }: SetupSession, { says, remedy }: Finding): void {
+  if (remedy) reporter.note(say(installationReader(installation), `Quota: ${says}.`, ...remedy));
 }

@@ -104,7 +104,7 @@ async function deleteAll(
     const left = await waitUntilStable(session, account);
     if (left)
       throw setupFailed(
-        `${session.installation} was not deleted (${left.status}). ${await failureReason(account, session.installation, left)}`,
+        `${session.installation} was not deleted (${left.status}). ${failureReason(await account.events(session.installation))}`,
       );
     deleted.push(`CloudFormation stack ${session.installation}`);
   }

@@ -9,14 +9,8 @@ import {
   submoduleGap,
 } from '../../../iac/checkout/checkout.ts';
 import { submodulesIn } from '../../../iac/checkout/gitmodules.ts';
-import { maxSourceBytes, sourceTooLarge } from '../../../iac/checkout/source-size.ts';
-import {
-  maxEntries,
-  maxUnpackedBytes,
-  readTar,
-  type TarFile,
-  TarTooLargeError,
-} from '../../../iac/checkout/tar-file.ts';
+import { type SourceLimits, sourceLimitsFor } from '../../../iac/checkout/source-size.ts';
+import { readTar, type TarFile, TarTooLargeError } from '../../../iac/checkout/tar-file.ts';
 import { ResponseTooLarge } from '../../../input/read-bytes.ts';
 import type { Clock } from '../../../ports/clock.ts';
 import type { Repository } from '../../../ports/code-host.ts';
@@ -32,11 +26,14 @@ interface GithubAccess {
   readonly identity: GithubIdentity;
   readonly baseUrl: string;
   readonly clock: Pick<Clock, 'now'>;
+  /** The function's memory in MB, if it runs in Lambda. */
+  readonly memory?: number | undefined;
 }
 
 interface FetchContext extends GithubAccess {
   readonly of: (repository: Repository) => RepositoryApi;
   readonly budget: Budget & { submodules: number };
+  readonly limits: SourceLimits;
 }
 
 /** No blob or submodule is started after this, so that the controller has time to pack and store the rest. */
@@ -52,16 +49,17 @@ export async function archiveOf(access: GithubAccess, repository: Repository, co
   };
   const until = clock.now() + FETCH_MS;
   const hasTime = () => clock.now() < until;
-  const budget = { bytes: maxUnpackedBytes, files: maxEntries, blobs: 300, submodules: 50, hasTime };
-  const fetching: FetchContext = { ...access, budget, of: (other) => repositoryApi(other, send, own) };
+  const limits = sourceLimitsFor(access.memory);
+  const budget = { bytes: limits.unpacked, files: limits.files, blobs: 300, submodules: 50, hasTime };
+  const fetching: FetchContext = { ...access, budget, limits, of: (other) => repositoryApi(other, send, own) };
   return packCheckout({ ...(await checkoutOf(fetching, repository, commit)), commit });
 }
 
 async function checkoutOf(fetching: FetchContext, repository: Repository, commit: string): Promise<Checkout> {
-  const { of, send, budget } = fetching;
+  const { of, budget } = fetching;
   const tree = await treeOf(of(repository), commit);
   const { blob: blobs = [], commit: submodules = [] } = Object.groupBy(tree, ({ type }) => type);
-  const archived = unpacked(await tarballOf(of, send, repository, commit), budget);
+  const archived = unpacked(await tarballOf(fetching, repository, commit), fetching);
   const own = await restoreFiles(of(repository), blobs, archived, budget);
   const declared = submodulesIn(own.files);
   const parts = [own];
@@ -70,16 +68,16 @@ async function checkoutOf(fetching: FetchContext, repository: Repository, commit
   return mergeCheckouts(parts);
 }
 
-function unpacked(tarball: Uint8Array, budget: Budget): TarFile[] {
+function unpacked(tarball: Uint8Array, { budget, limits }: FetchContext): TarFile[] {
   let files: TarFile[];
   try {
     ({ files } = readTar(tarball, Math.max(1, budget.bytes)));
   } catch (cause) {
-    if (cause instanceof TarTooLargeError) throw sourceTooLarge();
+    if (cause instanceof TarTooLargeError) throw limits.tooLarge();
     const message = 'GitHub sent a damaged archive of the commit.';
     throw new LockkeeperError({ code: 'PROVIDER_TRANSIENT', message }, { cause });
   }
-  if (files.length > budget.files) throw sourceTooLarge();
+  if (files.length > budget.files) throw limits.tooLarge();
   budget.files -= files.length;
   // With room for each file's headers and padding when it is packed again.
   for (const { body } of files) budget.bytes -= body.length + 2048;
@@ -135,8 +133,7 @@ const DOWNLOAD_MS = 25_000;
  * omit the URL. https://docs.github.com/en/rest/repos/contents#download-a-repository-archive-tar
  */
 async function tarballOf(
-  of: (repository: Repository) => RepositoryApi,
-  send: GithubSend,
+  { of, send, limits }: FetchContext,
   repository: Repository,
   commit: string,
 ): Promise<Uint8Array> {
@@ -151,10 +148,10 @@ async function tarballOf(
   try {
     const displayName = `the files of ${owner}/${name}`;
     const route = `GET ${escapeBraces(to)}` as const;
-    const limits = { maxBytes: maxSourceBytes, timeoutMs: DOWNLOAD_MS };
-    return (await send({ route, displayName, accept: '*/*', idempotent: true, ...limits })).bytes;
+    const bounds = { maxBytes: limits.packed, timeoutMs: DOWNLOAD_MS };
+    return (await send({ route, displayName, accept: '*/*', idempotent: true, ...bounds })).bytes;
   } catch (thrown) {
-    if (thrown instanceof LockkeeperError && thrown.cause instanceof ResponseTooLarge) throw sourceTooLarge();
+    if (thrown instanceof LockkeeperError && thrown.cause instanceof ResponseTooLarge) throw limits.tooLarge();
     throw thrown;
   }
 }
