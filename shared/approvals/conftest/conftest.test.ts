@@ -182,7 +182,7 @@ test('policies get the fields that the guide documents', async () => {
   const { source } = conftest.jobs()[0] as JobWork;
   const { files } = readTar(decryptObject(String(harness.bucket.bodies(source.object).at(-1)), source));
   expect(files.map(({ path }) => path)).toEqual(['policy/main.rego', planInputPath]);
-  const page = readFileSync(new URL('../../../docs/reference/approvals.md', import.meta.url), 'utf8');
+  const page = readFileSync(new URL('../../../docs/reference/gates.md', import.meta.url), 'utf8');
   const documented = JSON.parse(String(/```json\n([^`]+)```/.exec(page)?.[1]));
   const shapeOf = (json: unknown): unknown =>
     JSON.parse(JSON.stringify(json, (_key, value) => (typeof value === 'object' ? value : 0)));

@@ -15,7 +15,7 @@ import { readLinesOfRound } from '../../store/runs/run-store.ts';
 
 /** What Conftest evaluates for one plan digest. */
 export interface PlanInputs {
-  /** The documented plan JSON (docs/reference/approvals.md#lockkeepers-plan). Add fields to it, but never rename one. */
+  /** The documented plan JSON (docs/reference/gates.md#lockkeepers-plan). Add fields to it, but never rename one. */
   readonly plan: object;
   /** Terraform's plans. */
   readonly stacks: readonly { readonly line: string; readonly json: EncryptedArtifact }[];
