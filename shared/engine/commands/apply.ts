@@ -256,7 +256,7 @@ async function finish(
   const added = [
     ...warnings,
     ...ranElsewhere,
-    ...(unrecorded?.length ? [unrecordedWarning(job.run, job.line.spec.id, unrecorded)] : []),
+    ...(unrecorded?.length ? [unrecordedWarning(job.run, job.line.spec.id, unrecorded, before.begun?.migrations)] : []),
     ...laggingWarnings(job.run, job.line.spec.id, before.begun?.migrations),
   ];
   const shown = {

@@ -3,7 +3,6 @@
  * files, so the next run finds no change, and its report replaces the one that had the warning.
  */
 
-import { posix } from 'node:path';
 import type { Step } from '../../../errors/advice.ts';
 import type { Problem } from '../../../errors/error.ts';
 import { commandSettingsOf } from '../../../model/kinds/command.ts';
@@ -17,7 +16,8 @@ import { isoNow } from '../../../time/timestamps.ts';
 import { recreateStep } from '../../inspect/values/recreate-advice.ts';
 import { skippedIn } from '../../migrations/attempts/marks.ts';
 import { newestPaths, pathOf } from '../../migrations/model/migration.ts';
-import { fromTools } from '../../migrations/tools/registry.ts';
+import { slotOf, slotsOf, unpackMigrations } from '../../migrations/model/record.ts';
+import { fromTools, toolsFor } from '../../migrations/tools/registry.ts';
 import type { CommandContext } from '../records/context.ts';
 import type { CurrentInputs } from './inputs.ts';
 import { isNewDatabase } from './new-database.ts';
@@ -80,15 +80,22 @@ const ifUnchanged = (line: string, run: Run): Step => ({
 });
 
 /** For a command that succeeded, although its tool's table lacks some of the migrations. */
-export function unrecordedWarning(run: Run, line: string, paths: readonly string[]): Problem {
+export function unrecordedWarning(
+  run: Run,
+  line: string,
+  paths: readonly string[],
+  record: MigrationRecord | undefined,
+): Problem {
   const message = `Line ${line} did not apply ${newestPaths(paths, 3)}, according to the migration tool’s table.`;
-  const ending = posix.extname(paths.at(-1) ?? '');
-  const ofTools = fromTools(({ advice }) => advice?.unrecorded).filter(({ extension }) => extension === ending);
+  const slots = slotsOf(paths.at(-1) ?? '');
+  const file = record && unpackMigrations(record).find((one) => slots.includes(slotOf(one)));
+  // A tool that marks its files has not marked this one, so its advice would be about another tool.
+  const tools = (file ? toolsFor(file) : []).filter(({ files }) => files?.marked?.knownBy === file?.knownBy);
   return migrationsChanged(
     'warn',
     message,
     'Check that the tool’s settings include it, and that `run` does not hide a failure, as `| tee` does.',
-    ...ofTools.map(({ hint }) => hint),
+    ...fromTools(({ advice }) => advice?.unrecorded, tools),
     ifUnchanged(line, run),
   ).problem;
 }
@@ -103,6 +110,6 @@ export function laggingWarnings(run: Run, line: string, record: MigrationRecord 
 /** Repeats the warning of the last run, so that an unchanged line does not look complete. */
 export function standingWarning(run: Run, line: string, last: CommandRecord['last']): Problem | undefined {
   const skipped = skippedIn(last?.migrations);
-  if (skipped.length > 0) return unrecordedWarning(run, line, skipped.map(pathOf));
+  if (skipped.length > 0) return unrecordedWarning(run, line, skipped.map(pathOf), last?.migrations);
   return laggingWarnings(run, line, last?.migrations)[0];
 }

@@ -34,8 +34,8 @@ export function alreadyListedWarnings(
   const paths = recordedEarlier.filter((path) => slotsOf(path).some((slot) => added.has(slot)));
   if (paths.length === 0) return [];
   const message = `Line ${line} did not apply ${newestPaths(paths)}, which the migration tool’s table already listed.`;
-  const hint =
-    'This database or its parent ran, in at least one schema, a file with that version or name, perhaps with another extension, or a revision that now follows it. If the schema lacks its change, put that in a new migration.';
+  const orRevision = current.some(({ knownBy }) => knownBy === 'revision') ? ', or a revision that now follows it' : '';
+  const hint = `This database or its parent ran, in at least one schema, a file with that version or name, perhaps with another extension${orRevision}. If the schema lacks its change, put that in a new migration.`;
   return [migrationsChanged('warn', message, hint).problem];
 }
 

@@ -5,7 +5,7 @@ import { migrationsChanged } from '../../../model/ledger/migration-record.ts';
 import { describeConflicts, findOlder } from '../history/conflicts.ts';
 import { folderSettings, pairMigrations } from '../history/pairs.ts';
 import type { Histories } from '../history/parent-changes.ts';
-import { allowsAnyOrder, hasStrictOrder, sortText } from '../listing/order.ts';
+import { allowsAnyOrder, hasStrictOrder, ifRunLate, sortText } from '../listing/order.ts';
 import { isTimed, type Migration, pathOf } from '../model/migration.ts';
 import { hasRun, isDefinite } from '../model/record.ts';
 import { anyTool } from '../tools/registry.ts';
@@ -68,7 +68,10 @@ export function overtakenWarning(
 ): Problem | undefined {
   if (!parent || allowsAnyOrder(commands) || pairMigrations(current, ran).size < current.length) return undefined;
   const inherited = pairMigrations(current, [...parent.atTip, ...parent.atFork]);
-  const needsOrder = (file: Migration): boolean => file.ifLate !== 'runs' || hasStrictOrder(commands);
+  const needsOrder = (file: Migration): boolean => {
+    const late = ifRunLate(file, commands);
+    return late ? late === 'refuses' : file.ifLate !== 'runs' || hasStrictOrder(commands);
+  };
   const own = current.filter((file) => isDefinite(file) && !inherited.has(file) && needsOrder(file));
   const older = findOlder(own, parent.atTip.filter(isDefinite));
   if (older.length === 0) return undefined;

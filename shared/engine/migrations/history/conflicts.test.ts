@@ -231,7 +231,7 @@ test('a skipped migration orders no other, and its warning outlasts the run', ()
     request: { options: {} },
   } as unknown as Run;
   expect(standingWarning(run, 'migrate', last)?.message).toContain('did not apply 4_b.sql,');
-  expect(standingWarning(run, 'migrate', last)?.hint).toMatch(/hide a failure.*Drizzle/);
+  expect(standingWarning(run, 'migrate', last)?.hint).toContain('hide a failure');
   const parent = { branch: 'main', atTip: list(before), atFork: list(before) };
   const removal: Given = { run, ran, parent, current: list({ '2_a.sql': '' }) };
   expect(judgeWith(removal).onSameDatabase?.problem.message).toContain('may have skipped');
@@ -246,6 +246,42 @@ test.each([
   const [ran, current] = [list({ '2_b.sql': 'b' }), list({ '1_a.sql': 'a', '2_b.sql': 'b' })];
   const situation = { run, line: 'migrate', commands, current, ran: [], parent: { atTip: ran, atFork: ran } };
   expect(judgeWith(situation).onNewDatabase?.do).toBe(action);
+});
+
+test.each<[string, Files, string[]]>([
+  ['1_a.sql', {}, []],
+  ['1_a.sql', journal({ '1_a': 1 }), ['Drizzle']],
+  ['shop/migrations/0001_a.py', {}, ['Django']],
+  ['versions/a.py', { 'versions/a.py': "revision = 'a'\ndown_revision = None" }, ['Alembic']],
+])('the warning about an unapplied %s names only its own tool', (path, files, tools) => {
+  const entry = { begun: { migrations: packMigrations(listAll({ [path]: '', ...files })) } } as CommandRecord;
+  const last = withUnrecorded(entry, [path]).begun as CommandRecord['last'];
+  const run = { environment: 'preview', scope: 'pr-1', plan: 'main', settings: {}, request: { options: {} } };
+  const { hint } = standingWarning(run as unknown as Run, 'migrate', last) as Problem;
+  expect(hint?.match(/Drizzle|Django|Alembic/g) ?? []).toEqual(tools);
+});
+
+test.each([
+  ['npx prisma migrate deploy', '/migration.sql', 'runs'],
+  ['./migrate', '/migration.sql', 'runs'],
+  ['bin/rails db:migrate', '.rb', 'runs'],
+  ['knex migrate:latest', '.js', 'runs'],
+  ['sequelize db:migrate', '.js', 'runs'],
+  ['typeorm migration:run', '.ts', 'runs'],
+  ['supabase db push --include-all', '.sql', 'runs'],
+  ['supabase db push', '.sql', 'refuses'],
+  ['kysely migrate:latest', '.ts', 'refuses'],
+  ['./migrate', '.sql', 'may skip'],
+  ['./migrate', '.ts', 'may skip'],
+])('after a newer migration was merged, `%s` with a file in %s %s the older one', (commands, ending, does) => {
+  const [own, newer] = ['20260101000000_a', '20260202000000_b'].map((name) => ({ [name + ending]: name }));
+  const [ran, ofMain, current] = [list({ ...own }), list({ ...newer }), list({ ...own, ...newer })];
+  const merged = judgeWith({ commands, current, ran, parent: { atTip: ofMain, atFork: ofMain } });
+  const released = judgeWith({ commands, current, ran: ofMain, isProtected: true, obstacle: 'it is protected' });
+
+  expect(released.onSameDatabase?.problem.hint).toContain(does);
+  expect([merged.onSameDatabase, merged.onNewDatabase].some(Boolean)).toBe(does !== 'runs');
+  expect(merged.rebuild).toBeUndefined();
 });
 
 test('an edit of a merged migration has a way on if the parent is behind', () => {

@@ -11,7 +11,7 @@ import {
 } from '../history/conflicts.ts';
 import { markAlternatives, notSharedWith, pairMigrations } from '../history/pairs.ts';
 import { type Histories, markParentChanges, type ParentHistory } from '../history/parent-changes.ts';
-import { allowsAnyOrder, findTwins } from '../listing/order.ts';
+import { findTwins, ifRunLate } from '../listing/order.ts';
 import { type Conflict, type Migration, pathOf, pathsOfPair, removedIn, textOf } from '../model/migration.ts';
 import { hasRun, isDefinite, markUnclear, type RecordedMigration } from '../model/record.ts';
 import type { MigrationTool, RebuildCase } from '../model/tool.ts';
@@ -135,9 +135,12 @@ function withoutInherited({ current, ran }: Situation, parent: ParentHistory, al
 /** @param sinceLastRun conflicts with what the line last ran. A person has accepted any that it ran with. */
 function judgeAgainstParent(situation: Situation, parent: ParentHistory, sinceLastRun: readonly Conflict[]): Verdicts {
   const { current, ran, commands, isAccepted } = situation;
-  const conflicts = parentConflicts(situation, parent);
-  if (conflicts.length === 0) return {};
   const [known, own] = [pairMigrations(current, ran), new Set(current.map(({ id }) => id))];
+  // A migration cannot need a newer one that its branch lacks, or that it has already run without.
+  const isHarmless = ({ is, now, ran: newer }: Conflict): boolean =>
+    is === 'older' && ifRunLate(now, commands) === 'runs' && (!own.has(newer.id) || hasRun(known.get(now)));
+  const conflicts = parentConflicts(situation, parent).filter((conflict) => !isHarmless(conflict));
+  if (conflicts.length === 0) return {};
   const changed = new Set(sinceLastRun.map((conflict) => (conflict.now ?? conflict.ran).id));
   // The last run may have had the parent's file under another name.
   const renamed = pairMigrations(
@@ -150,7 +153,8 @@ function judgeAgainstParent(situation: Situation, parent: ParentHistory, sinceLa
     changed.has((conflict.now ?? conflict.ran).id) ||
     (conflict.is === 'edited' && !known.has(conflict.now));
   const isSkipped = ({ now, ran: newer }: Conflict): boolean =>
-    now?.ifLate === 'skipped' || (now?.ifLate === 'unknown' && own.has(newer.id) && !allowsAnyOrder(commands));
+    now?.ifLate === 'skipped' ||
+    (now?.ifLate === 'unknown' && own.has(newer.id) && ifRunLate(now, commands) !== 'runs');
   const onNew = conflicts.filter((conflict) => (conflict.is === 'older' ? isSkipped(conflict) : isNew(conflict)));
   const verdict = (refused: readonly Conflict[]): Verdict => {
     const shown = refused.length > 0 ? refused : conflicts;

@@ -10,12 +10,13 @@ import {
 } from '../../../model/ledger/migration-record.ts';
 import { listed } from '../../../text/quoted.ts';
 import { describeConflicts } from '../history/conflicts.ts';
+import { ifRunLate } from '../listing/order.ts';
 import { type Conflict, pathsOfPair } from '../model/migration.ts';
 import { fromTools } from '../tools/registry.ts';
 import type { Situation } from './judge.ts';
 import type { Judgement, Verdict } from './verdict.ts';
 
-export interface JudgedContext extends Pick<Situation, 'isProtected' | 'isAccepted' | 'obstacle'> {
+export interface JudgedContext extends Pick<Situation, 'isProtected' | 'isAccepted' | 'obstacle' | 'commands'> {
   readonly line: string;
   readonly scope: NonNullable<Step['scope']>;
   /** Whether the line has run migrations on its database. */
@@ -147,6 +148,15 @@ function adviceOnRewrite(
   context: JudgedContext,
 ): AdviceParts {
   const { line, recreatable, recreate } = context;
+  const [late, ...others] = new Set(
+    conflicts.map(({ is, now }) => (is === 'older' ? ifRunLate(now, context.commands) : undefined)),
+  );
+  if (action === 'warn' && late && others.length === 0)
+    return late === 'runs'
+      ? [
+          'The migration tool still runs it, but a new database runs the two in the other order. If neither needs the other, nothing else is needed.',
+        ]
+      : ['By default, the migration tool refuses to run it.', remedyFor(conflicts)];
   if (action === 'warn')
     return [
       'The migration tool may skip the change and leave the schema as it is.',

@@ -1,8 +1,8 @@
 /** Puts a folder in its tool's order. */
 
 import type { SourceTree } from '../../../iac/checkout/tree.ts';
-import { isTimed, type Migration } from '../model/migration.ts';
-import { sortable } from '../model/tool.ts';
+import { isSql, isTimed, type Migration } from '../model/migration.ts';
+import { type MigrationTool, sortable } from '../model/tool.ts';
 import { anyTool, firstAnswer, migrationTools, toolsFor } from '../tools/registry.ts';
 
 const datePrefix = /^((?:19|20)\d{6})(\d*\D)(.*)/;
@@ -36,6 +36,23 @@ export const allowsAnyOrder = (commands: string): boolean =>
 /** Whether the commands name a tool that sorts by number and refuses an older file. */
 export const hasStrictOrder = (commands: string): boolean =>
   anyTool(({ order }) => order?.strictProgram !== undefined && commands.includes(order.strictProgram));
+
+/** What the line's tool does with this file on a database that has run a newer one. Undefined if it may skip it. */
+export function ifRunLate(file: Migration, commands: string): MigrationTool['lateFile'] {
+  if (file.ifLate === 'skipped' || file.precedes?.length) return undefined;
+  if (allowsAnyOrder(commands)) return 'runs';
+  const able = toolsFor(file);
+  const takesAnyScript = ({ files }: MigrationTool): boolean => !isSql(file.name) && !files?.runs && !files?.marked;
+  const named = migrationTools.filter(
+    (tool) => tool.program?.test(commands) && (able.includes(tool) || takesAnyScript(tool)),
+  );
+  const [answer, ...others] = new Set(
+    (named.length > 0 ? named : able).map(({ lateFile, options }) =>
+      options?.strictOrder?.test(commands) ? 'refuses' : lateFile,
+    ),
+  );
+  return others.length === 0 ? answer : undefined;
+}
 
 /** Tools that record only the version refuse a second file with it. Other tools would run a stray copy twice. */
 export function findTwins(all: readonly Migration[]): Migration[][] {

@@ -15,6 +15,8 @@ export interface MigrationTool {
   readonly push?: RegExp;
   readonly files?: FileRules;
   readonly order?: OrderRules;
+  /** What it does by default with a new migration that is older than one that has run. Without this, it may skip it. */
+  readonly lateFile?: 'runs' | 'refuses';
   readonly table?: HistoryTable;
   readonly options?: OptionRules;
   readonly transactions?: TransactionRules;
@@ -95,6 +97,8 @@ interface OrderRules {
 interface OptionRules {
   /** It runs an older migration after a newer one. */
   readonly anyOrder?: RegExp;
+  /** It refuses that, although it runs it by default. */
+  readonly strictOrder?: RegExp;
   /** It records migrations without running them. */
   readonly recordsOnly?: RegExp;
   /** It empties the database. */
@@ -195,8 +199,8 @@ interface ToolAdvice {
   editRisk?(ran: RecordedMigration): string | undefined;
   /** How to make an older migration come last. */
   reorder?(now: Migration): string | undefined;
-  /** Why its table may lack a file with this extension after a successful run. */
-  readonly unrecorded?: { readonly extension: string; readonly hint: string };
+  /** Why its table may lack one of its files after a successful run. */
+  readonly unrecorded?: string;
 }
 
 export type Placement = Pick<Migration, 'folder' | 'name' | 'position' | 'ifLate'>;

@@ -189,9 +189,6 @@ export const alembic: MigrationTool = {
   },
   checks: { whyUnrunnable: whyUnlinked, recordedOnly: repeatedRevisions },
   advice: {
-    unrecorded: {
-      extension: '.py',
-      hint: 'Alembic needs a target that leads through it, and an `env.py` that commits.',
-    },
+    unrecorded: 'Alembic needs a target that leads through it, and an `env.py` that commits.',
   },
 };

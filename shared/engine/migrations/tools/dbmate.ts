@@ -17,6 +17,7 @@ const blocks: FormatRule = {
 
 export const dbmate: MigrationTool = {
   program,
+  lateFile: 'runs',
   failure: { code: /^Error: .*pq: .* \((\w{5})\)$/, status: 2, file: /^Applying: (.+)$/ },
   files: {
     marked: { knownBy: 'digits', test: (path, text) => path.endsWith('.sql') && marker.test(text) },
@@ -29,7 +30,7 @@ export const dbmate: MigrationTool = {
     expected: expectedIfMarked(marker),
     naming: { program, variable: 'DBMATE_MIGRATIONS_TABLE', usual: 'schema_migrations' },
   },
-  options: { resets: /\bdbmate\b[^\n;&|]* (?:drop|reset)(?![\w-])/ },
+  options: { strictOrder: /--strict\b|\bDBMATE_STRICT\b/, resets: /\bdbmate\b[^\n;&|]* (?:drop|reset)(?![\w-])/ },
   transactions: {
     off: /\btransaction *: *false/i,
     // Each up block is committed: https://github.com/amacneil/dbmate/issues/820

@@ -130,6 +130,8 @@ function whyJournalIsBroken({ tree, own, causes }: RebuildCase): string | undefi
 
 export const drizzle: MigrationTool = {
   program: /\bdrizzle-kit\b/,
+  // Since 1.0. The files of a journal say that they are skipped.
+  lateFile: 'runs',
   files: {
     marked: { knownBy: 'time' },
     // Drizzle 1.0 has a folder for each migration, and no journal.
@@ -179,9 +181,6 @@ export const drizzle: MigrationTool = {
       isTimed(now)
         ? 'Raise its `when` in the journal or generate the migration again, so that it comes last.'
         : undefined,
-    unrecorded: {
-      extension: '.sql',
-      hint: 'If the tool is Drizzle, it needs a `when` after every `created_at` in its table.',
-    },
+    unrecorded: 'Drizzle needs a `when` after every `created_at` in its table.',
   },
 };

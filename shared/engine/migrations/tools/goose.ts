@@ -100,6 +100,7 @@ const program = /\bgoose\b/;
 
 export const goose: MigrationTool = {
   program,
+  lateFile: 'refuses',
   failure: { code: /\(SQLSTATE (\w{5})\)$/, file: /\bERROR (\S+): failed to run / },
   files: {
     marked: { knownBy: 'number', test: (path, text) => path.endsWith('.sql') && /^-- *\+goose up\b/im.test(text) },

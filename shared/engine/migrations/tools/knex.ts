@@ -119,6 +119,7 @@ const foldersInTurn = 'sortDirsSeparately';
 
 export const knex: MigrationTool = {
   program: /\bknex\b/,
+  lateFile: 'runs',
   failure: { file: /^migration file "(.+)" failed$/ },
   files: { runs: scriptFile, runsPlainSql: true, place: placeUnnumbered, isScript: exportsUp },
   order: { sortsAsText, folderSettings: nearestKnexfiles, foldersInTurn },

@@ -4,6 +4,7 @@ import type { MigrationTool } from '../model/tool.ts';
 
 export const kysely: MigrationTool = {
   program: /\bkysely\b/,
+  lateFile: 'refuses',
   failure: { file: /Migration failed with .* @ "(.+)"$/ },
   files: { runs: scriptFile },
   table: {

@@ -65,6 +65,7 @@ export const nodePgMigrate: MigrationTool = {
   program: /\bnode-pg-migrate\b/,
   failure: { file: /^### MIGRATION (.+) \(UP\) ###$(?<sql>(?:(?!^### MIGRATION|^Error executing:).*\n)*)/ },
   files: { runs: scriptFile, runsPlainSql: true, isScriptAmongSql: isPgMigrateScript, sectionMarker, upSection },
+  lateFile: 'refuses',
   order: { reorder: withEpochTimes, breaksTie, strictProgram: 'node-pg-migrate' },
   table: {
     shape: { tool: 'node-pg-migrate', columns: ['id', 'name', 'run_on'], keys: 'name', time: 'run_on' },

@@ -13,6 +13,7 @@ const configuredSeeds = ({ tree, root }: SeedSearch): string[] =>
 
 export const prisma: MigrationTool = {
   program: /\bprisma\S* migrate\b/,
+  lateFile: 'runs',
   failure: { code: /^Database error code: (\w{5})\s+Database error:\s+ERROR: /, file: /^Migration name: (.+)$/ },
   push: /\bprisma\S* db (?:push|execute)\b/,
   files: {

@@ -36,6 +36,7 @@ export const schemaMigrations: HistoryTable = {
 
 export const rails: MigrationTool = {
   program: /\b(?:rails|rake) db:\b/,
+  lateFile: 'runs',
   files: {
     runs: /\.rb$/,
     ignored: /^schema\.rb$/,

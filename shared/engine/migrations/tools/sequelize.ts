@@ -14,6 +14,7 @@ const configuredSeeds = ({ tree, root }: SeedSearch): string[] =>
 
 export const sequelize: MigrationTool = {
   program: /\bsequelize\b/,
+  lateFile: 'runs',
   failure: { file: /^== (.+): migrating =+$(?![\s\S]*^== \1: migrated)/ },
   table: tableOfNames,
   options: { resets: /\bmigrate:undo:all(?![\w-])/ },

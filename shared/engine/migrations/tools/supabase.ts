@@ -18,6 +18,7 @@ function seedsIn(tree: SourceTree, root: string): string[] {
 
 export const supabase: MigrationTool = {
   program: /\bsupabase\S* (?:db|migration)\b/,
+  lateFile: 'refuses',
   failure: { code: /\(SQLSTATE (\w{5})\)$/, file: /^Applying migration (.+)\.\.\.$/ },
   files: {
     folder: /(?:^|\/)supabase\/migrations\/[^/]+$/,

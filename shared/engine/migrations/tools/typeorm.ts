@@ -7,6 +7,7 @@ const listedNames = /(?<=\bclass |\bname(?:: string)? = ["'])[^\s"']{1,200}\d{13
 
 export const typeorm: MigrationTool = {
   program: /\btypeorm\b/,
+  lateFile: 'runs',
   failure: { file: /Migration "\w*(\d{13})" failed/ },
   files: { definition: /implements MigrationInterface/ },
   table: {

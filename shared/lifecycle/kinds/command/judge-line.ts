@@ -89,6 +89,7 @@ export async function judgeLine(
   const onCopy = parent === copySource ? [] : judge(copySource).onNewDatabase;
   const findings = wordJudgement(onCopy.length > 0 ? { ...judgement, onNewDatabase: onCopy } : judgement, {
     ...rules,
+    commands: line.commands,
     line: spec.id,
     scope: stepScope(run),
     hasHistory: ran.length > 0,

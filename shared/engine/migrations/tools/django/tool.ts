@@ -115,6 +115,6 @@ export const django: MigrationTool = {
     describeEdit: (now, ran) => (changesApp(now, ran) ? `${pathOf(ran)} was replaced by ${pathOf(now)}` : undefined),
     reorder: ({ precedes = [] }) =>
       precedes.length > 0 ? 'Remove its `run_before`, and make it depend on the last migration.' : undefined,
-    unrecorded: { extension: '.py', hint: 'Django needs an installed app with `migrations/__init__.py`.' },
+    unrecorded: 'Django needs an installed app with `migrations/__init__.py`.',
   },
 };
