@@ -22,6 +22,7 @@ import type { PastLines } from './past-lines.ts';
 import { policyChangeWarnings, unknownRuleOp } from './policy-changed.ts';
 import { readRollbackPlan } from './rollback-plan.ts';
 import { type SelectedLines, selectLines } from './select-lines.ts';
+import { withMergeAdvice } from './unmerged-policy.ts';
 
 export interface LoadedPlan extends SelectedLines, Omit<PlanLines, 'bytes' | 'declared' | 'lines'> {
   /** The current policy of the default branch. */
@@ -38,7 +39,7 @@ export interface LoadedPlan extends SelectedLines, Omit<PlanLines, 'bytes' | 'de
  * @throws LockkeeperError with the first error; `details.problems` lists all.
  */
 export async function loadPlan(
-  ports: Pick<Ports, 'objects' | 'codeHost' | 'variable' | 'registry' | 'timing' | 'mode'>,
+  ports: Pick<Ports, 'objects' | 'codeHost' | 'variable' | 'registry' | 'timing' | 'mode' | 'workingPolicy'>,
   run: PlanLocation,
   given?: PlanLines,
 ): Promise<LoadedPlan> {
@@ -47,7 +48,7 @@ export async function loadPlan(
   const text = await fetchPolicyText(ports, run.repository);
   const policy = parsePolicyText(ports, text);
   const denied = policyDenials(ports, policy, run.environment, lines);
-  if (denied.length > 0) throw combinedError(denied);
+  if (denied.length > 0) throw combinedError(await withMergeAdvice(ports, run, lines, denied));
   const protects = protectedEnvironments(ports, run, { policy, lines });
   // The CLI refuses earlier, unless only a plugin's op knows that its line writes a protected environment.
   const unmerged = protects.length > 0 ? ports.registry.unmergedPlugin?.() : undefined;

@@ -23,13 +23,13 @@ export async function policyChangeWarnings(
     codeHost.file(repository, policyPath, commit),
     codeHost.file(repository, policyPath, tip),
   ]);
-  if (same(proposed, current)) return [];
+  if (isSameFile(proposed, current)) return [];
   // The files also differ if only the default branch changed the policy.
   const mergeBase = await codeHost.mergeBase(repository, commit, tip);
   if (
     mergeBase !== undefined &&
     mergeBase !== tip &&
-    same(proposed, await codeHost.file(repository, policyPath, mergeBase))
+    isSameFile(proposed, await codeHost.file(repository, policyPath, mergeBase))
   )
     return [];
   return [
@@ -63,7 +63,7 @@ async function describeErrors(
   return `It has ${count(problems.length, 'error')}, so merging would make every run fail: ${place}${first.message}.`;
 }
 
-const same = (a: FileContent, b: FileContent): boolean =>
+export const isSameFile = (a: FileContent, b: FileContent): boolean =>
   a === b || (a instanceof Uint8Array && b instanceof Uint8Array && Buffer.compare(a, b) === 0);
 
 /**
