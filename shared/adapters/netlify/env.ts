@@ -69,6 +69,7 @@ export const netlifyEnv: Op<Live> = {
   })),
   listParams: ['context', 'branch'],
   adopt,
+  hasFallbacks: true,
   sharedSettingHint: 'Remove `context` and `branch`, so that each pull request’s branch gets its own value.',
 
   async read(params, call) {

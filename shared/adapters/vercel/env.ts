@@ -92,6 +92,7 @@ export const env: Op<LiveVariables> = {
       : undefined,
   listParams: ['target', 'branch'],
   adopt: adoptVariables,
+  hasFallbacks: true,
   sharedSettingHint:
     'Remove `branch`, `target` and `custom_environment`, so that each pull request’s branch gets its own value.',
 

@@ -1,3 +1,5 @@
+import type { Problem } from '../../errors/error.ts';
+import { definedFields } from '../../json/defined-fields.ts';
 import { isIntent } from '../../model/ledger/entry.ts';
 import { lineTraitsOf } from '../../model/op/line-kind.ts';
 import type { JobOutcome } from '../../model/run/lines/line-result.ts';
@@ -25,6 +27,7 @@ import { withBuildInputs } from '../redeploy/build-inputs.ts';
 import { withKeptVariables } from '../redeploy/promotions.ts';
 import { hasBegunTool } from '../stacks/job/run.ts';
 import { checkInputsReady } from '../values/check-inputs.ts';
+import { warningsOfSkipped } from '../values/fallback-warnings.ts';
 import { type DependencyState, findFailedEvent, readDependencies, resolveLine } from '../values/inputs.ts';
 import { blockedBy, emptyResult, type LineJob, leaseLost } from '../values/job-outcomes.ts';
 import { stateInParams } from '../values/state-database.ts';
@@ -33,15 +36,19 @@ import { stateInParams } from '../values/state-database.ts';
 export const runApplyJob: LineJob = async (ports, run, line, secrets) => {
   const { runsFiles } = lineTraitsOf(opOf(ports, line.spec));
   const begun = runsFiles && (await hasBegunTool(ports, run, line));
+  const skipAfterFailure = async (problem?: Problem): Promise<JobOutcome> => {
+    const found = await warningsOfSkipped(ports, run, line, secrets);
+    const warnings = found.length > 0 ? found : undefined;
+    return { result: { ...emptyResult, status: 'skipped', ...definedFields({ problem, warnings }) } };
+  };
   const skipped = begun ? undefined : await skipIfEnding(ports, run, line);
-  if (skipped) return skipped;
+  if (skipped) return run.progress.stopping?.cause === 'failed' ? skipAfterFailure() : skipped;
   const readOnly = isUnselectedLine(run, line);
   // Its outputs would cost a tool job, so an unselected stack is read only if they are needed, and never fails.
   const isOptional = readOnly && lineTraitsOf(opOf(ports, line.spec)).isWhole;
   if (isOptional && line.spec.dependants.length === 0) return { result: unselectedResult };
   const needs = (await awaitsRelease(ports, run, line)) ?? (await readDependencies(ports, run, line));
-  if (needs.state === 'dead' && !isOptional)
-    return { result: { ...emptyResult, status: 'skipped', problem: needs.problem } };
+  if (needs.state === 'dead' && !isOptional) return skipAfterFailure(needs.problem);
   if (needs.state !== 'ready')
     return readOnly || needs.state === 'dead'
       ? { result: unselectedResult }

@@ -194,6 +194,8 @@ export interface Op<L = unknown> {
   adopt?(keys: readonly string[]): readonly AdoptedLine[];
   /** What to do when a line gives a value of one preview to a resource that all previews share. */
   readonly sharedSettingHint?: string;
+  /** A preview without the resource gets a shared value, and `read` warns of that. It is then also called for a line that a failure skips. */
+  readonly hasFallbacks?: true;
   /** Set if the op's resources are PostgreSQL servers. */
   readonly databases?: DatabaseOp;
   /** Set if the op's account can copy a PostgreSQL server for a rehearsal. */
