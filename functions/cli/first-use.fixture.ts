@@ -21,6 +21,8 @@ interface Typed {
   readonly text: string;
   readonly document: CommandResult['document'];
   readonly problem?: Problem | undefined;
+  /** The warnings of `validate` about placeholders. They are not in `document`, because most new plans have some. */
+  readonly placeholders?: readonly Problem[];
 }
 
 export interface NewRepository {
@@ -61,6 +63,12 @@ export function newRepository(): NewRepository {
   };
 }
 
+function withPlaceholdersApart({ document }: CommandResult): Pick<Typed, 'document' | 'placeholders'> {
+  const all = document['warnings'] as readonly Problem[];
+  const placeholders = all.filter(({ message }) => message.includes('still has the placeholder'));
+  return { document: { ...document, warnings: all.filter((one) => !placeholders.includes(one)) }, placeholders };
+}
+
 async function type(cwd: string, args: readonly string[]): Promise<Typed> {
   const { invocation } = parseCommandLine(args, 'test') as { invocation: Invocation };
   try {
@@ -74,7 +82,8 @@ async function type(cwd: string, args: readonly string[]): Promise<Typed> {
       version: 'test',
     });
     const notes = result.diagnostics?.(screen).notes ?? [];
-    return { ...result, text: result.text(screen) + notes.map((note) => `${note}\n`).join('') };
+    const text = result.text(screen) + notes.map((note) => `${note}\n`).join('');
+    return { ...result, text, ...(invocation.command === 'validate' && withPlaceholdersApart(result)) };
   } catch (error) {
     const problem = problemOf(error);
     if (problem.code === 'INTERNAL') throw error;

@@ -42,6 +42,7 @@ import { secondsUntil } from '../time/timestamps.ts';
 import { failedResult, failedStatus, stopIfFailed } from './failed-line.ts';
 import { withParentHint } from './parent-hint.ts';
 import { readForLine } from './read-for-line.ts';
+import { withSetupHints } from './setup-hints.ts';
 import { withSimulatorHint } from './simulator-hint.ts';
 
 /** The longest requeue delay in seconds: a third of the lease duration, capped at the SQS maximum. */
@@ -218,7 +219,7 @@ function parentBusy(ports: Pick<Ports, 'clock'>, run: Run, line: RunLine, { hold
  * and removals cannot resume, so they wait across several messages, up to their deadline.
  */
 async function requeue(
-  ports: BasePorts & DetailPorts & Pick<Ports, 'redactor' | 'registry'>,
+  ports: BasePorts & DetailPorts & Pick<Ports, 'redactor' | 'registry' | 'mode'>,
   run: Run,
   line: RunLine,
   outcome: Requeue,
@@ -284,13 +285,15 @@ function longPauseResult(ports: Pick<Ports, 'clock'>, run: Run, seconds: number)
 
 /** Saves the result, stops the run on failure, then completes the line. After a crash, redelivery repeats the last two steps. */
 async function finish(
-  ports: BasePorts & DetailPorts & Pick<Ports, 'redactor' | 'simulated'>,
+  ports: BasePorts & DetailPorts & Pick<Ports, 'redactor' | 'simulated' | 'mode'>,
   run: Run,
   line: RunLine,
   outcome: { result: LineResult; sealed?: string },
 ): Promise<void> {
   const advised = await withParentHint(ports, run, line.spec, outcome.result);
-  const explained = ports.simulated ? withSimulatorHint(line.spec, advised) : advised;
+  const explained = ports.simulated
+    ? withSimulatorHint(line.spec, advised)
+    : withSetupHints(ports, run, line.spec, advised);
   const result = masked(ports, limitDeployWait(run, explained, ports.clock.now()));
   const change = { ...outcome, result: await detachResult(ports, line, result) };
   const saved = isPlanning(run) ? await savePlannedLine(ports, line, change) : await saveLine(ports, line, change);

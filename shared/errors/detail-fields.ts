@@ -71,6 +71,8 @@ export const fieldsByCode = {
   FILES_UNCOMMITTED: { digest: text },
   /** `scope`: the key of the scope that the item belongs to. */
   RECEIPT_CORRUPT: { scope: text },
+  /** `variable`: the credential that is missing or malformed. */
+  PROVIDER_AUTH: { variable: text },
   ADOPT_REQUIRED: { key: text, line: text },
   /** `owner`: the `scope` key and the `line` that hold the resource. */
   OWNED_BY_OTHER_SCOPE: { key: text, owner: textMap },

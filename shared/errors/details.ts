@@ -43,6 +43,10 @@ export const failedRequest = (thrown: unknown): RequestDetails =>
 
 export const lineOfProblem = (problem: Problem): string | undefined => decode(commonFields, problem.details).line;
 
+/** The variable of a credential that is missing or malformed. Undefined if a provider refused the credential. */
+export const variableOf = (problem: Problem): string | undefined =>
+  requestOf(problem).status === undefined ? detailsOf(problem, 'PROVIDER_AUTH').variable : undefined;
+
 /** Why the tool job behind a problem failed or was lost. */
 export const jobCauseOf = (problem: Problem | undefined): string | undefined =>
   decode(commonFields, problem?.details).cause;

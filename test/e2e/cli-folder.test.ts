@@ -306,6 +306,16 @@ describe('a run', () => {
     expect(failed.stdout + failed.stderr).not.toContain('canary');
   });
 
+  it('creates no database if the next line lacks its credential', async () => {
+    delete me.environment['CLERK_SECRET_KEY'];
+    const failed = await me.json('apply', '--pr', '1');
+    expect(failed).toMatchObject({
+      exit: 1,
+      document: { error: { code: 'PROVIDER_AUTH', hint: expect.stringContaining('export CLERK_SECRET_KEY') } },
+    });
+    expect(sim.requests().filter(({ method }) => method !== 'GET')).toEqual([]);
+  });
+
   it('changes nothing if a newer commit is already applied', async () => {
     await me.run('apply', '--branch', 'b');
     const old = me.git('rev-parse', 'HEAD');

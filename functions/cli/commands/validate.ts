@@ -25,6 +25,7 @@ import { readerOf } from '../../queries/reader.ts';
 import type { CommandResult } from '../../queries/result.ts';
 import { guardWarnings, planAt } from '../checkout/project/guard-warnings.ts';
 import { ignoredFileWarnings } from '../checkout/project/ignored-files.ts';
+import { planPlaceholders, policyPlaceholders } from '../checkout/project/placeholder-warnings.ts';
 import { readPlanBytes } from '../checkout/project/plan-file.ts';
 import { readPolicyFile } from '../checkout/project/policy-file.ts';
 import { proposedRecipes, readRecipeFolder, unmergedWarnings } from '../checkout/project/recipe-files.ts';
@@ -60,7 +61,8 @@ export function validate(
   input: Selector & Pick<Invocation, 'planWords'>,
   { cwd }: Pick<Context, 'cwd'>,
 ): CommandResult {
-  const read = readPlan(readPlanBytes(cwd, input.plan), input.plan, registry, proposedRecipes(cwd));
+  const bytes = readPlanBytes(cwd, input.plan);
+  const read = readPlan(bytes, input.plan, registry, proposedRecipes(cwd));
   const recipes = readRecipeFolder(cwd);
   const inPlan = read.problems.filter(({ at }) => !recipes.some(({ path }) => path === at?.file));
   const { active, problems: planErrors } = read.plan
@@ -76,6 +78,8 @@ export function validate(
   const others = [...(policy ? [{ path: policyPath, problems: policy.problems }] : []), ...recipes];
   const problems = [...planErrors, ...others.flatMap((file) => file.problems)];
   const warnings = [
+    ...planPlaceholders(bytes, input.plan),
+    ...(policy?.bytes ? policyPlaceholders(policy.bytes) : []),
     ...ignoredFileWarnings(
       cwd,
       input.plan,

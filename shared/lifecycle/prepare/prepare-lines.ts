@@ -48,7 +48,7 @@ import { createLedgerLine, readLedger, saveLedgerLine } from '../../store/ledger
 import { enterPhase } from '../../store/runs/lines/enter-phase.ts';
 import type { PhaseLine } from '../../store/runs/phase.ts';
 import { logEvent } from '../../store/runs/run-log.ts';
-import { closeEarly } from '../finish/close-early.ts';
+import { closeEarly, hasWritten } from '../finish/close-early.ts';
 import { rehearsalAccounts } from '../kinds/command/prepare-rehearsals.ts';
 import { policySecretsFor, throughKinds } from '../kinds/controller-kinds.ts';
 import { resolveAccounts } from '../plan/accounts.ts';
@@ -60,6 +60,7 @@ import { coverageOf, promotionWarnings, secretInSelection } from '../plan/select
 import { carryFailures } from './carry-failures.ts';
 import { describeRelease } from './describe-release.ts';
 import { deferredForKeys } from './keyless-lines.ts';
+import { findMissingSecrets, reportMissingSecrets, withMissingSecrets } from './missing-secrets.ts';
 import { withVerification } from './order-verification.ts';
 import { deferredForSecrets, withInexactInputs } from './own-secrets.ts';
 import { withPreflight } from './preflight.ts';
@@ -178,6 +179,13 @@ export async function prepareLines(
   const all = await throughKinds(sourced, (kind, given) => kind.checkHistory(context, given, archive));
   const rollback = loaded.rollback && { rollback: loaded.rollback };
   const coverage = await coverageOf(ports, run, loaded);
+  const verified = withVerification(run, all);
+  const isChecked = appliesPlan(update.kind) || (hasPurpose(run, 'plan') && !isOwnReview);
+  const missing = isChecked ? findMissingSecrets(ports, run, verified, loaded.policy, secrets) : [];
+  // A run that has written may still succeed: a later round, in another shell or job, can have what this one lacks.
+  const mayStop = lease && !continues && missing.length > 0 && (run.round === 1 || !(await hasWritten(ports, run)));
+  const fatal = mayStop ? missing.filter(({ mayArrive }) => !mayArrive) : [];
+  const { warning, stopping } = reportMissingSecrets(ports, run, missing, fatal);
   const change: RunUpdate = {
     ...update,
     settings: {
@@ -200,15 +208,16 @@ export async function prepareLines(
         ...warningsFor(run, warnings),
         ...promotionWarnings(ports, run, loaded),
         ...shortSecretWarnings(ports),
+        ...(warning ? [warning] : []),
       ],
+      ...definedFields({ stopping }),
     },
     plan: { ...run.plan, hash: loaded.hash, ...(loaded.recipes !== undefined && { recipes: loaded.recipes }) },
   };
   const phase = lease ? 'applying' : 'planning';
   const ledgers = lease ? { alsoPut: ledgerLineWriter(ports, run, lease, ledger, loaded, all) } : {};
-  const ordered =
-    goesBack && hasPurpose(run, 'rollback') ? inRollbackOrder(ports, run, all) : withVerification(run, all);
-  const carried = continues ? await carryFailures(ports, run, phase, ordered) : ordered;
+  const ordered = goesBack && hasPurpose(run, 'rollback') ? inRollbackOrder(ports, run, all) : verified;
+  const carried = continues ? await carryFailures(ports, run, phase, ordered) : withMissingSecrets(ordered, fatal);
   const entered = await enterPhase(ports, run, { phase, lines: carried, change, fence: lease?.fence ?? 0, ...ledgers });
   if (entered) await recordOpenRun(ports, entered);
   if (entered && lease) await showDeploymentStart(ports, entered);

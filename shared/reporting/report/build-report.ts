@@ -132,6 +132,8 @@ export function roundStatus(run: Run, lines: readonly RunLine[]): RunStatus {
   const waits = results.some((result) => result.status === 'waiting');
   // With `on_failure: continue`, the failure ends the run only when no other line can finish any more.
   if (failed && !(waits && continuesOnFailure(run))) return 'failed';
+  // A repeated step can stop the run for a missing secret after an earlier attempt has stored its lines without a result.
+  if (run.progress.stopping?.cause === 'failed') return 'failed';
   return waits ? 'partial' : 'complete';
 }
 

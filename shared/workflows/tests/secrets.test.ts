@@ -67,7 +67,7 @@ describe('a secret of the plan', () => {
     expect(a?.outputs['token']).toBeNull();
   });
 
-  test('that cannot be resolved blocks its line, saying why, and the run undoes the rest', async () => {
+  test('that cannot be resolved blocks its line, saying why, before any other line is applied', async () => {
     const made = createHarness();
     const run = await made.release(7, 'one', [
       { id: 'z', things: { z: '1' } },
@@ -75,7 +75,7 @@ describe('a secret of the plan', () => {
       ...lines.slice(1),
     ]);
     const report = await made.report(run.id);
-    expect(report.lines.map((line) => line.status)).toEqual(['rolled_back', 'blocked', 'skipped']);
+    expect(report.lines.map((line) => line.status)).toEqual(['skipped', 'blocked', 'skipped']);
     expect(report.lines[1]?.problem).toMatchObject({
       code: 'SECRET_UNRESOLVED',
       message: expect.stringContaining('DATABASE_URL'),

@@ -1,4 +1,4 @@
-name: A missing secret blocks only its line, until it is set
+name: A missing secret blocks its line and stops the run, until it is set
 secrets: { STRIPE_KEY: null }
 plan:
   - { id: env, adapter: vercel, op: env, branch: feat, values: { STRIPE_KEY: { secret: env://STRIPE_KEY } } }

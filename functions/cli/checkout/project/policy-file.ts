@@ -14,13 +14,15 @@ import { readRecipeFolder } from './recipe-files.ts';
  * Parses lockkeeper.yaml in the root of the working tree, if there is one. Runs use the copy on the default branch
  * instead. Never throws.
  */
-export function readPolicyFile(cwd: string): (PolicyParseResult & { readonly positionOf?: PositionOf }) | undefined {
+export function readPolicyFile(
+  cwd: string,
+): (PolicyParseResult & { readonly positionOf?: PositionOf; readonly bytes?: Uint8Array }) | undefined {
   const folder = repositoryRoot(cwd);
   const file = contentsOf(folder, policyPath);
   if (file instanceof Uint8Array) {
     const ops = Buffer.from(file).includes('rules') && { ops: usableOps(folder) };
     const read = readPolicy(file, policyPath, { adapters: registry.adapters(), types: types(), ...ops });
-    return { ...read, positionOf: positionsInPolicy(file) };
+    return { ...read, positionOf: positionsInPolicy(file), bytes: file };
   }
   if (file !== undefined) return invalid(`${policyPath} cannot be read: ${file.message}`);
   if (contentsOf(folder, misspelledPolicyPath) === undefined) return undefined;

@@ -136,7 +136,10 @@ describe('init without a plan file', () => {
       detected: { assumed: boolean; todo: { path: string; placeholder: string }[] };
     };
     expect(detected.assumed).toBe(assumed);
-    expect(validate(parse(), { cwd })).toMatchObject({ exit: 0, document: { warnings: [] } });
+    const { exit, document } = validate(parse(), { cwd });
+    const messages = (document['warnings'] as { message: string }[]).map(({ message }) => message);
+    expect(exit).toBe(0);
+    expect(messages).toEqual(detected.todo.map(({ placeholder }) => expect.stringContaining(placeholder)));
     expect([...read().matchAll(/^ {4}adapter: (\w+)$/gm)].map(([, adapter]) => adapter)).toEqual(adapters);
     expect(detected.todo.length).toBeGreaterThan(0);
     for (const { path, placeholder } of detected.todo) {
