@@ -68,7 +68,7 @@ describe('commands in prose', () => {
       ...textOf('docs/cli.md').matchAll(/^\| `([a-z][a-z-]*(?: [a-z][a-z-]*)*)(?: [^`]+)?` +\| \[?[A-Z]/gm),
     ].map(([, name = '']) => name);
     expect(rows.toSorted()).toEqual(
-      [...commandPaths].filter((path) => !(path in groups) && path !== 'aws secrets').sort(),
+      [...commandPaths, 'help'].filter((path) => !(path in groups) && path !== 'aws secrets').sort(),
     );
   });
 });

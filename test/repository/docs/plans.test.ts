@@ -127,6 +127,31 @@ describe('example plans', () => {
     }),
   );
 
+  it.each(plansUnder('guides/vercel-neon.md: Move migrations out of the build'))('$page: $heading', ({ page, body }) =>
+    playPlan(page, body, {
+      policy: policyOf('guides/vercel-neon.md'),
+      world: [{ 'vercel.add': { key: 'DATABASE_URL', value: 'shared' } }],
+      steps: [
+        { jobs: ['apply-failed', 'succeeds', 'succeeds'] },
+        {
+          open: 'feat',
+          files: { 'prisma/migrations/0_init/migration.sql': '' },
+          expect: { status: 'failed', neon: [], warnings: ['VALUE_SHARED'] },
+        },
+        {
+          push: true,
+          expect: {
+            status: 'complete',
+            ran: ['~prisma migrate deploy DATABASE_URL=postgres'],
+            vercel: { 'DATABASE_URL@preview/feat': '~pooler', 'DATABASE_URL_UNPOOLED@preview/feat': '~neon' },
+          },
+        },
+        { comment: '/lockkeeper recreate db', expect: { status: 'complete', ran: ['~prisma migrate deploy'] } },
+        { close: true, expect: { status: 'complete', managed: 0, neon: [] } },
+      ],
+    }),
+  );
+
   it.each(plansUnder('guides/commands.md: Migrate production before the code goes live'))(
     '$page: $heading',
     ({ page, body }) =>
