@@ -147,7 +147,13 @@ export const verbs = {
     inJob: writesSecrets,
   },
 
-  doctor: { command: 'doctor', reads: true, selects: 'installation', flags: ['send-test'], inJob: 'form' },
+  doctor: {
+    command: 'doctor',
+    reads: true,
+    selects: 'installation',
+    flags: ['send-test', 'from-version'],
+    inJob: 'form',
+  },
   setup: {
     command: 'aws setup',
     selects: 'installation',
@@ -175,7 +181,7 @@ export const verbs = {
   init: {
     command: 'init',
     selects: 'nothing',
-    flags: ['ci', 'add-migrations', 'database-variable', 'production', 'plan', 'dry-run'],
+    flags: ['ci', 'ci-source', 'add-migrations', 'database-variable', 'production', 'plan', 'dry-run'],
   },
   simulate: { command: 'apply --sim', selects: 'plan' },
   'list-edits': { command: 'drift simulate', selects: 'nothing' },

@@ -1,4 +1,4 @@
-import { between, type CommandSpec, flag, parsePositiveInteger, repeatable } from './spec.ts';
+import { between, type CommandSpec, flag, parsePositiveInteger, parseVersion, repeatable } from './spec.ts';
 
 const secrets = {
   summary: 'List or set the secrets that plans use in an installation',
@@ -88,10 +88,18 @@ export const installationCommands = {
     load: async () => (await import('../commands/setup/keys.ts')).keysCommand,
   },
   doctor: {
-    summary: 'Check an installation, a PostgreSQL state or notifications',
-    options: [flag('--send-test', 'send a test to each receiver in the policy’s notify, or to those of --env')],
+    summary: 'Check the setup, and list the steps of an upgrade',
+    details:
+      'Checks the plans, the policy, the state, and the workflow or installation. Lists the upgrade steps that they call for. Changes nothing.',
+    options: [
+      flag(
+        '--from-version <version>',
+        'list the upgrade steps since this version (default: read from the state)',
+      ).argParser(parseVersion),
+      flag('--send-test', 'send a test to each receiver in the policy’s notify, or to those of --env'),
+    ],
     selectors: { uses: [], unless: { given: ({ sendTest }) => sendTest === true, selectors: { uses: ['env'] } } },
-    examples: ['--installation Lockkeeper', '--send-test'],
+    examples: ['', '--installation Lockkeeper', '--from-version 0.2.0', '--send-test'],
     access: 'read',
     load: async () => (await import('../commands/setup/doctor.ts')).doctorCommand,
   },

@@ -67,6 +67,13 @@ export function parsePositiveInteger(text: string): number {
   throw new InvalidArgumentError('It must be a positive integer.');
 }
 
+/** Accepts a tag such as `v0.3.0`, and `0.3`. Returns three numbers. */
+export function parseVersion(text: string): string {
+  const [, minor, patch = '.0'] = /^v?(\d{1,4}\.\d{1,4})(\.\d{1,4})?(?:-[\w.-]+)?$/.exec(text) ?? [];
+  if (minor !== undefined) return minor + patch;
+  throw new InvalidArgumentError('It must be a version, such as 0.3.0.');
+}
+
 export const between =
   (min: number, max: number) =>
   (text: string): number => {

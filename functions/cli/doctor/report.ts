@@ -2,23 +2,29 @@ import type { Reader } from '../../../shared/advice/reader.ts';
 import { say } from '../../../shared/advice/sentences.ts';
 import type { Advice } from '../../../shared/errors/advice.ts';
 import type { Code } from '../../../shared/errors/codes.ts';
+import { adviceOf, problemOf } from '../../../shared/errors/error.ts';
 import { plain } from '../../../shared/render/text/escape.ts';
 import { count } from '../../../shared/render/text/labels.ts';
 import type { CommandResult, Screen } from '../../queries/result.ts';
 
+/** What failed checks concern, and their error code. */
+export type Subject = readonly [string, Code];
+
 /**
- * Lists each finding with its remedy. Exits with 1 if any check failed. Unless the reader has an installation, they concern a PostgreSQL state or notifications.
+ * Lists each finding with its remedy. Exits with 1 if any check failed.
  * @param notChecked what jobs need and no finding covers.
+ * @param checked counts unless the reader has an installation, or only notifications failed.
  */
 export function doctorResult(
   reader: Reader,
   results: readonly Finding[],
   notChecked: readonly string[] = [],
+  checked: Subject = ['the state in PostgreSQL', 'STATE_DATABASE'],
 ): CommandResult {
   const { installation } = reader;
   const findings = results.map((finding) => spellFinding(finding, reader));
   const missing = findings.filter(({ ok }) => !ok);
-  const [subject, code] = subjectOf(installation, missing);
+  const [subject, code] = subjectOf(installation, missing, checked);
   const message = `${missing.length} of ${findings.length} checks failed for ${subject}.`;
   return {
     exit: missing.length === 0 ? 0 : 1,
@@ -33,10 +39,11 @@ export function doctorResult(
   };
 }
 
-function subjectOf(installation: string | undefined, missing: readonly SpelledFinding[]): readonly [string, Code] {
+function subjectOf(installation: string | undefined, missing: readonly SpelledFinding[], subject: Subject): Subject {
   if (installation !== undefined) return [`installation ${installation}`, 'STACK_INCOMPLETE'];
   const isNotify = missing.every(({ check }) => /^(notify |notifications$)/.test(check));
-  return isNotify ? ['notifications', 'SURFACE_FAILED'] : ['the state in PostgreSQL', 'STATE_DATABASE'];
+  if (isNotify) return ['notifications', 'SURFACE_FAILED'];
+  return subject;
 }
 
 export function findingRows(findings: readonly SpelledFinding[], { paint }: Screen): string {
@@ -73,3 +80,8 @@ export const failure = (check: string, says: string, ...remedy: Advice): Finding
   says,
   remedy,
 });
+
+export function failed(check: string, error: unknown): Finding {
+  const problem = problemOf(error);
+  return failure(check, problem.message, ...adviceOf(problem));
+}

@@ -69,16 +69,17 @@ export async function connectSettings(context: Context, named?: string): Promise
   };
 }
 
-async function addressOf({ cwd, environment }: Context, named: string | undefined): Promise<[string, string]> {
+async function addressOf({ cwd, environment, reader }: Context, named: string | undefined): Promise<[string, string]> {
   const address = named ?? hostedAddress((await localGit(cwd))?.remote ?? '') ?? '';
   const pattern = /^(?:(?:ssh\.(?=github\.com\/)|www\.)?(\w[\w.-]*)\/)?(\w[\w-]*\/[\w.-]+)$/;
   const [, host = environment['GH_HOST'] || 'github.com', name] = pattern.exec(address) ?? [];
   if (name) return [host, name];
-  throw usageError(`${named === undefined ? 'The git remote' : '--github'} names no repository on GitHub.`, {
-    verb: 'state-init',
-    flags: { github: { blank: 'owner/name' } },
-    to: 'name it',
-  });
+  throw usageError(
+    `${named === undefined ? 'The git remote' : '--github'} names no repository on GitHub.`,
+    reader.command === 'doctor'
+      ? 'Run this in a clone whose remote `origin` is the repository on GitHub.'
+      : { verb: 'state-init', flags: { github: { blank: 'owner/name' } }, to: 'name it' },
+  );
 }
 
 const hasStatus = ({ ok, stderr }: GhResult, status: number): boolean => !ok && stderr.includes(`HTTP ${status}`);

@@ -85,6 +85,8 @@ export interface Invocation extends SetupFlags {
   readonly sim: boolean;
   /** For `doctor`. */
   readonly sendTest?: boolean;
+  /** For `doctor`: the version that the team upgrades from. */
+  readonly fromVersion?: string;
   readonly concurrency?: number;
   /** From `--memory`, in bytes. */
   readonly memory?: number;

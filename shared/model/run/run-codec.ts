@@ -46,6 +46,7 @@ const core: Fields<RunCore & Pick<Run, 'phase' | 'outcome'>> = {
   round: number,
   outcome: text,
   version: name,
+  createdBy: text,
   repository: z.object({ id: text, owner: text, name: text }),
   plan: z.object({ name: text, path: text }),
   environment: text,

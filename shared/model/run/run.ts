@@ -60,6 +60,8 @@ export interface RunCore extends RunTarget {
   readonly round: number;
   /** Changes with each write, for compare-and-swap (P2). */
   readonly version: string;
+  /** The version of Lockkeeper that created the run. Absent before 0.4.0. */
+  readonly createdBy?: string;
 }
 
 interface WithRequest {

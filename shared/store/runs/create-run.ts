@@ -7,6 +7,7 @@ import type { RunApproval } from '../../model/run/run-approval.ts';
 import { encodeRun } from '../../model/run/run-codec.ts';
 import { absent } from '../../ports/table.ts';
 import type { BasePorts } from '../../runtime/ports.ts';
+import { productVersion } from '../../runtime/version.ts';
 import { runKey } from '../../table/keys.ts';
 import { write } from '../../table/write.ts';
 import { isoTime } from '../../time/timestamps.ts';
@@ -43,7 +44,7 @@ export async function createRun(
   const listed = { repo: run.repository.id, order: `${isScan(intent) ? 'scan' : 'run'}#${startedAt}` };
   const attributes = { item: 'run', format: formatOf(run.purpose), ttl: runTtl(now), ...due, ...listed };
   const request = { ...run, intent, startedAt };
-  const item = encodeRun({ ...run, id, phase: 'preparing', round: 1, request, attributes });
+  const item = encodeRun({ ...run, id, phase: 'preparing', round: 1, createdBy: productVersion, request, attributes });
   await write(ports, runKey(id), (writeId) => ({ put: { ...item, version: writeId } }), absent);
   await queueStep(ports, { id, repository: run.repository });
   return id;

@@ -28,6 +28,10 @@ export async function restoreCode(
     ok: false,
     checks: [{ check: 'tool code', ok: false, remedy: `Run \`lockkeeper aws setup --installation ${installation}\`.` }],
   });
+  await user.expect(`doctor --installation ${installation} --from-version 0.1.0`, {
+    ok: false,
+    upgrade: { from: '0.1.0', steps: [{ id: 'single-routes', cause: 'the installation' }] },
+  });
   const restored = await user.expect(`setup --installation ${installation}`, {
     ok: true,
     action: 'none',

@@ -66,6 +66,14 @@ async function failOnLostCommit(team: Team): Promise<void> {
 const ofPullOne = ['shop-pr-1 71-shop-pr-1', 'lost 1234567890123456789'];
 
 describe.skipIf(lacksPostgres('commands of 0.2.0'))('commands of 0.2.0', () => {
+  test('get their upgrade steps from doctor, which reads the runs in PostgreSQL', async () => {
+    const team = await upgraded('database');
+    expect(await team.run('doctor')).toMatchObject({ exit: 0, document: { upgrade: { from: '0.3.0' } } });
+    expect((await team.run('doctor --from-version 0.2.0')).document['upgrade']).toMatchObject({
+      steps: expect.arrayContaining([expect.objectContaining({ id: 'keep-commit' })]),
+    });
+  });
+
   test.each(['folder', 'database'] as const)('are destroyed, with what a lost commit added (%s)', async (store) => {
     const team = await upgraded(store);
     expect((await team.run('destroy --pr 2')).report?.kept).toEqual([expect.stringContaining('were not recorded')]);

@@ -36,7 +36,7 @@ test('a receiver that never answers fails no command, and the next run sends wha
   receiver.status = 'silent';
   expect(await run('apply')).toMatchObject({ exit: 0 });
   expect(notes.join('\n')).toMatch(/will be tried again: webhook env:\/\/HOOK_webhook: the receiver did not answer/);
-  expect((await run('doctor', '', [])).document['checks']).toMatchObject([
+  expect(((await run('doctor', '', [])).document['checks'] as unknown[]).slice(-2)).toMatchObject([
     { check: 'notify webhook env://HOOK_webhook', ok: true },
     { check: 'undelivered to webhook env://HOOK_webhook', says: expect.stringContaining('1 will be tried again') },
   ]);

@@ -1,5 +1,4 @@
-import { codes } from '../../../../shared/errors/codes.ts';
-import { adviceOf, hasCode, problemOf } from '../../../../shared/errors/error.ts';
+import { adviceOf, hasCode } from '../../../../shared/errors/error.ts';
 import { stepScope } from '../../../../shared/model/run/advice/run-steps.ts';
 import { remoteAddress } from '../../../../shared/platform/git/remote-address.ts';
 import { parseAddress } from '../../../../shared/platform/postgres/address.ts';
@@ -7,12 +6,7 @@ import { probeWrites } from '../../../../shared/platform/postgres/probe.ts';
 import { readLogins } from '../../../../shared/platform/postgres/roles/logins.ts';
 import { isProductionExposed } from '../../../../shared/platform/postgres/roles/other-side.ts';
 import { asReviewRole, isReviewRoleTooWide } from '../../../../shared/platform/postgres/roles/review.ts';
-import type { Table } from '../../../../shared/ports/table.ts';
-import { count } from '../../../../shared/render/text/labels.ts';
-import { isAccountedFor, type Keys, keyUses } from '../../../../shared/secrets/key-ring.ts';
-import { keysOfScope, listScopes } from '../../../../shared/store/keys/key-use.ts';
 import { assertNotMoved } from '../../../../shared/store/moves/move-mark.ts';
-import { inBatches } from '../../../../shared/table/write.ts';
 import { findInDatabase } from '../../backends/local/postgres/find-repository.ts';
 import { leftoverFolderError } from '../../backends/local/postgres/leftover-folder.ts';
 import {
@@ -31,7 +25,8 @@ import { isReviewSecret } from '../../checkout/state-variables.ts';
 import type { Context } from '../../model/context.ts';
 import type { Input } from '../../model/input.ts';
 import { listActiveRuns } from '../../runs/poll-run.ts';
-import { type Finding, failure, passed, warning } from '../report.ts';
+import { type Finding, failed, failure, passed, warning } from '../report.ts';
+import { checkScopeKeys } from '../scope-keys.ts';
 import { type CurrentSecrets, partsOf, readCurrentSecret } from './secret-parts.ts';
 
 /** Checks the state in PostgreSQL as a runner would find it. Changes nothing. */
@@ -107,11 +102,6 @@ async function checkSeparation({ database, side }: OpenState): Promise<Finding[]
   return [...((await isProductionExposed(database)) ? [exposed] : []), ...(isWide ? [wideReviewRole] : [])];
 }
 
-function failed(check: string, error: unknown): Finding {
-  const problem = problemOf(error);
-  return failure(check, problem.message, ...adviceOf(problem));
-}
-
 async function checkKey({ store }: OpenState, context: Context): Promise<Finding> {
   try {
     await checkKeys(store, stateKeys(context), 'read');
@@ -137,24 +127,10 @@ async function checkIdentity(
       await checkRole(store, { ...checkout, environment }, 'read');
     }
     const doubts = doubt ? [warning('repository id', doubt.message, ...adviceOf(doubt))] : [];
-    return [...(await checkScopeKeys(store.table, id, stateKeys(context))), ...doubts];
+    return [...(await checkScopeKeys(store.table, id, stateKeys(context), 'the secret')), ...doubts];
   } catch (error) {
     return [failed(hasCode(error, 'STATE_ROLE') ? 'state roles' : 'repository id', error)];
   }
-}
-
-/** After a copy, scopes need previous keys that the state's own record does not name. */
-async function checkScopeKeys(table: Table, repository: string, keys: Keys): Promise<Finding[]> {
-  const stopped = await inBatches(await listScopes(table, [repository]), async (at) => {
-    const needed = await keysOfScope(table, at);
-    const isKnown = keyUses.every((use) => needed[use].every((id) => isAccountedFor(keys[use], id)));
-    return isKnown ? [] : [`${at.environment} (${at.scope})`];
-  });
-  const [first, ...more] = new Set(stopped.flat());
-  if (first === undefined) return [];
-  const others = more.length > 0 ? ` and ${count(more.length, 'other scope')}` : '';
-  const says = `runs in ${first}${others} would stop, because the secret lacks a key that they need`;
-  return [failure('state key', says, ...codes.KEY_CHANGED.advice)];
 }
 
 async function checkRepository(cwd: string): Promise<Finding> {

@@ -46,7 +46,8 @@ export async function loadKeys(folder: string, table: Table): Promise<Keys> {
   return reloadableKeys(async () => readKeys(folder));
 }
 
-function readKeys(folder: string): Keys {
+/** @throws LockkeeperError KEY_CHANGED, KEY_INVALID */
+export function readKeys(folder: string): Keys {
   const vault = openSecretsFile(folder);
   const read = (use: KeyUse): string => {
     const secret = vault.read('secret', keyName(use));

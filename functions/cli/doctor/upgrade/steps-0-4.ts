@@ -1,0 +1,131 @@
+/** The steps for a team that comes from before 0.4.0. */
+
+import { registry } from '../../../../shared/adapters/registry.ts';
+import { findMissingOrder } from '../../../../shared/engine/plan-file/migration-order.ts';
+import { orUndefined } from '../../../../shared/errors/error.ts';
+import type { Plan } from '../../../../shared/model/config/plan.ts';
+import { traitsOf } from '../../../../shared/model/run/purpose/purpose-traits.ts';
+import { activateLines } from '../../../../shared/plan/activate.ts';
+import { placeholderRelease } from '../../checkout/release.ts';
+import type { UpgradeStep } from './step.ts';
+import { environmentsWhere, hasAllowRule, hasLineIn, isOfKind, linesWhere, named } from './team.ts';
+
+function unorderedLines(plan: Plan): string[] {
+  const environments = plan.environments.flatMap((name) => {
+    const context = placeholderRelease(name, {});
+    return orUndefined(() => ({ context, lines: activateLines(plan, context, registry) })) ?? [];
+  });
+  return findMissingOrder({ registry }, plan, environments).map(({ code }) => code);
+}
+
+export const stepsTo04: readonly UpgradeStep[] = [
+  {
+    id: 'soak-jobs',
+    concerns: 'A soak, and a generated workflow',
+    isVerifiable: true,
+    cause: ({ workflow }) =>
+      named(
+        'missing job',
+        (workflow?.missingJobs ?? []).filter((id) => /^(soak-|verify-|lockkeeper:verify:)/.test(id)),
+      ),
+    advice: [
+      {
+        verb: 'init',
+        flags: { ci: { blank: 'host' } },
+        to: 'get the jobs that wait for the soak and repeat its `verify` lines',
+      },
+      'On GitHub, then move the wait timer from `lockkeeper-<environment>-plan` to `lockkeeper-<environment>-soak`, where it delays no rollback.',
+    ],
+    page: 'docs/reference/ci.md#the-wait-timer-of-a-soak',
+  },
+  {
+    id: 'migration-order',
+    concerns: 'A line that releases code and does not wait for a migration',
+    cause: ({ plans }) => named('line', plans.flatMap(unorderedLines)),
+    advice: [
+      'New code can go live after its migration has failed.',
+      { verb: 'validate', to: 'see which `depends_on` to add' },
+    ],
+    page: 'docs/reference/migrations.md#order-of-code-and-migrations',
+  },
+  {
+    id: 'console-buttons',
+    concerns: '`console` in `approval_channels`',
+    cause: (team) => environmentsWhere(team, ({ approvalChannels }) => approvalChannels?.includes('console')),
+    advice: [
+      'The console can now also retry, cancel, confirm and repair, with the roles that those commands need. Remove `console` from `approval_channels` if you do not want that.',
+    ],
+    page: 'docs/reference/events.md#buttons',
+  },
+  {
+    id: 'uncommitted-files',
+    concerns: 'An `allow` rule for a command or stack, locally or in CI',
+    cause: (team) =>
+      environmentsWhere(
+        team,
+        (settings, name) =>
+          team.mode !== 'installation' &&
+          hasAllowRule(settings) &&
+          hasLineIn(team, name, (line) => isOfKind(line, 'command', 'stack')),
+      ),
+    advice: [
+      'Commit every file that these lines need. A release that a rule allows now leaves out uncommitted files, instead of waiting for a person.',
+    ],
+    page: 'docs/reference/stacks.md#uncommitted-files',
+  },
+  {
+    id: 'rolled-back-code',
+    concerns: 'An `allow` rule, and a recent rollback',
+    cause: (team) =>
+      environmentsWhere(
+        team,
+        (settings, name) =>
+          hasAllowRule(settings) && team.runs.some((run) => run.environment === name && traitsOf(run).appliesReleased),
+      ),
+    advice: [
+      'Revert the change that you rolled back. A commit that still has it now needs a person’s approval, even after the hold is lifted.',
+    ],
+    page: 'docs/reference/approvals.md#rolled-back-code',
+  },
+  {
+    id: 'skipped-checks',
+    concerns: '`allow_skipped` in `wait_for`',
+    cause: (team) => environmentsWhere(team, ({ waitFor }) => waitFor?.checks.some(({ allowSkipped }) => allowSkipped)),
+    advice: [
+      'Make `wait_for_timeout` cover all of a commit’s CI. A skipped check now counts only once CI has finished, and not if a failure caused the skip.',
+    ],
+    page: 'docs/reference/approvals.md#when-ci-has-finished',
+  },
+  {
+    id: 'stack-options',
+    concerns: 'A Pulumi line',
+    cause: (team) => linesWhere(team, ({ adapter }) => adapter === 'pulumi'),
+    advice: [
+      'Expect one update: options, secrets and provider settings now count as changes, so the next release shows those that earlier releases did not record.',
+    ],
+    page: 'docs/reference/stacks.md#what-counts-as-a-change',
+  },
+  {
+    id: 'fail-on-drift',
+    concerns: 'A stack, and a workflow that fails on drift',
+    cause: (team) =>
+      team.workflow?.text.includes('fail-on-drift') ? linesWhere(team, (line) => isOfKind(line, 'stack')) : undefined,
+    advice: [
+      'Release these lines only through Lockkeeper. The drift job now also fails after an apply from elsewhere, and on an edit that a release has left in place.',
+    ],
+    page: 'docs/reference/drift.md#an-apply-outside-lockkeeper',
+  },
+  {
+    id: 'migration-text',
+    concerns: 'A migration line in a protected environment',
+    cause: (team) =>
+      environmentsWhere(
+        team,
+        (settings, name) => settings.protected && hasLineIn(team, name, ({ params }) => 'migrations' in params),
+      ),
+    advice: [
+      'Check who may read tool output. An approval request now stores the masked text of its new migrations for them.',
+    ],
+    page: 'docs/reference/events.md#who-sees-what',
+  },
+];

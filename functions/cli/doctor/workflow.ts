@@ -1,0 +1,80 @@
+/** The generated workflow in the working tree, compared with the one that `init` would write today. Asks no host. */
+
+import { parse } from 'yaml';
+import { orUndefined } from '../../../shared/errors/error.ts';
+import { productVersion } from '../../../shared/runtime/version.ts';
+import { githubPath, gitlabPath } from '../ci/workflow-names.ts';
+import { workflowText } from '../github-settings/workflow-needs.ts';
+import { sourceIfUnedited, versionThatWrote, withChecksum } from '../init/ci/checksum.ts';
+import { github } from '../init/ci/github.ts';
+import { gitlab } from '../init/ci/gitlab.ts';
+import { includeIn, mainPath } from '../init/ci/gitlab-include.ts';
+import { pipelineOf } from '../init/ci/pipeline.ts';
+import { readProject } from '../init/ci/project.ts';
+import { type Finding, passed, warning } from './report.ts';
+
+export interface Workflow {
+  readonly host: 'github' | 'gitlab';
+  readonly path: string;
+  readonly text: string;
+  /** Undefined if the file does not tell. */
+  readonly writtenBy: string | undefined;
+  readonly isFromThisVersion: boolean;
+  /** `init` would not replace it. */
+  readonly isEdited: boolean;
+  readonly isCurrent: boolean;
+  /** The ids of the jobs that only a new file has. */
+  readonly missingJobs: readonly string[];
+}
+
+const paths = [
+  ['github', githubPath],
+  ['gitlab', gitlabPath],
+] as const;
+
+export async function readWorkflow(cwd: string): Promise<Workflow | undefined> {
+  const found = paths.find(([, path]) => workflowText(cwd, path) !== '');
+  if (!found) return undefined;
+  const [host, path] = found;
+  const text = workflowText(cwd, path).replaceAll('\r\n', '\n');
+  const source = sourceIfUnedited(text);
+  // Other checks report a plan or policy from which no workflow can be made.
+  const fresh = await generate(cwd, host, source ?? '').catch(() => text);
+  const writtenBy = versionThatWrote(text);
+  const jobs = jobsOf(text);
+  return {
+    ...{ host, path, text, writtenBy },
+    isFromThisVersion: writtenBy === productVersion,
+    isEdited: source === undefined,
+    isCurrent: text === fresh,
+    missingJobs: jobsOf(fresh).filter((id) => !jobs.includes(id)),
+  };
+}
+
+async function generate(cwd: string, name: Workflow['host'], source: string): Promise<string> {
+  const host = name === 'github' ? github : gitlab(includeIn(workflowText(cwd, mainPath)).stage);
+  return withChecksum(host.text(pipelineOf(await readProject(cwd, undefined, {})), source));
+}
+
+/** GitLab's jobs are the file's top-level keys. */
+function jobsOf(text: string): string[] {
+  const file: { jobs?: object } = orUndefined(() => parse(text, { logLevel: 'error' })) ?? {};
+  return Object.keys(file.jobs ?? file);
+}
+
+/** GitLab's settings need a token that only jobs have, so only the file is checked. */
+export function gitlabFindings(workflow: Workflow | undefined): Finding[] {
+  if (!workflow) return [];
+  const check = 'workflow file';
+  if (workflow.isEdited)
+    return [
+      warning(check, 'edited or written by an older version, so its jobs were not checked', {
+        verb: 'init',
+        flags: { ci: 'gitlab', 'dry-run': true },
+        to: 'compare it with a new one',
+      }),
+    ];
+  if (workflow.isCurrent) return [passed(check, 'up to date')];
+  const update = { verb: 'init', flags: { ci: 'gitlab' }, how: 'and merge the result' } as const;
+  return [warning(check, 'out of date, so a job or step may be missing', update)];
+}
