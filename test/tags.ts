@@ -1,4 +1,7 @@
-/** Tags are stable ids in square brackets in test titles. SECURITY.md cites the SEC tags and mutants cite the MUT tags. */
+/**
+ * Tags are stable ids in square brackets in test titles. docs/contributing/guarantees.md cites the SEC tags and
+ * mutants cite the MUT tags.
+ */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { testFiles } from './suites.ts';

@@ -20,7 +20,7 @@ import {
 import { type EmulatorHarness, openEmulatorHarness } from './harness/harness.ts';
 import { expectNoSecretAnywhere } from './harness/invariants.ts';
 
-/** Tests the guarantees in SECURITY.md. */
+/** Tests the guarantees in docs/contributing/guarantees.md. */
 let harness: EmulatorHarness;
 beforeAll(async () => {
   harness = await openEmulatorHarness();

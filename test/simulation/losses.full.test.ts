@@ -1,4 +1,7 @@
-/** Safeguards of rules on losses. The scenarios are played here too, because SECURITY.md cites tagged tests. */
+/**
+ * Safeguards of rules on losses. The scenarios are played here too, because docs/contributing/guarantees.md cites
+ * tagged tests.
+ */
 
 import { expect, onTestFinished, test } from 'vitest';
 import { collectInputs } from '../../shared/approvals/conftest/plan-input.ts';
