@@ -14,7 +14,7 @@ const plain = {
 const packaged: SetupPackages = { ...plain, withConsole: plain };
 const outputs = { Version: '0.9.0', WebhookSecretName: 'lockkeeper/github-webhook' };
 
-const refusal = (cap: number): StackEvent => ({
+const refusal = (cap: number): Partial<StackEvent> => ({
   LogicalResourceId: 'Controller',
   ResourceStatus: 'CREATE_FAILED',
   ResourceStatusReason: `Resource handler returned message: "'MemorySize' value failed to satisfy constraint: Member must have value less than or equal to ${cap} (Service: Lambda, Status Code: 400)"`,
@@ -24,7 +24,7 @@ const refusal = (cap: number): StackEvent => ({
 class CappedAccount {
   cap: number;
   stack: CfnStack | undefined;
-  events: StackEvent[] = [];
+  events: Partial<StackEvent>[] = [];
   readonly tables = new Set<string>();
   readonly writes: string[] = [];
   notes = '';
