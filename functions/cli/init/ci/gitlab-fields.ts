@@ -47,7 +47,7 @@ export const fromVariable: ReadField = ({ variable }) => ({
 /** The runner pastes an input into the script. In a quoted here-document, one indented row can neither end it nor be expanded. */
 export const fromInputOrVariable: ReadField = ({ input, variable, description }) => ({
   name: `the input \`${input}\` or the job variable ${variable}`,
-  keys: { inputs: { [input]: { description, default: '', regex: '^.*$' } } },
+  keys: { inputs: { [input]: { type: 'string', description, default: '', regex: '^.*$' } } },
   steps: [script(["read -r typed << 'END'", `  ${inputReference(input)}`, 'END'])],
   text: `$typed \${${variable}:-}`,
 });
