@@ -50,6 +50,7 @@ const variables: Readonly<Record<string, string>> = {
   'ctx.scope': '`pr-<number>`, `branch-<name>`, or `main` for the default branch',
   'ctx.slug':
     'the scope as a DNS label of at most 40 characters, for host names: `pr-<number>`, `main`, or `branch-<simplified name>-<hash of the exact name>`',
+  'ctx.short_slug': 'the same in at most 12 characters, for short names: a branch is `b-<hash>`',
   'ctx.git.branch': 'the branch',
   'ctx.git.base_branch':
     "the branch that the pull request targets, or else the default branch. A local run takes it from `LOCKKEEPER_CTX_BASE_BRANCH`, or from GitHub's or GitLab's CI",

@@ -1,11 +1,12 @@
 import type { ReleaseContext } from '../model/config/plan.ts';
-import { slugOf } from './scope.ts';
+import { shortSlugOf, slugOf } from './scope.ts';
 
 /** The `${ctx.…}` variables. A getter returns undefined if the run has no such value. */
 const variables = {
   'ctx.env': (context) => context.environment,
   'ctx.scope': (context) => context.scope,
   'ctx.slug': (context) => slugOf(context.scope),
+  'ctx.short_slug': (context) => shortSlugOf(context.scope),
   'ctx.git.branch': (context) => context.branch,
   'ctx.git.base_branch': (context) => context.baseBranch,
   'ctx.git.sha': (context) => context.sha,

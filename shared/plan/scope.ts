@@ -54,3 +54,9 @@ export function slugOf(scope: string): string {
     .replace(/-$/, '');
   return `${readable}-${sha256(owner.branch).slice(0, 12)}`;
 }
+
+/** The same in at most 12 characters, for names as short as a Heroku app's. The result must never change either. */
+export function shortSlugOf(scope: string): string {
+  const owner = scopeOwner(scope);
+  return typeof owner === 'object' && 'branch' in owner ? `b-${sha256(owner.branch).slice(0, 10)}` : scope;
+}

@@ -38,7 +38,7 @@ const textWith = (pattern: RegExp): z.ZodString =>
 const variableText = textWith(/^(?![\s\S]*\$\{lines\.)[\s\S]*\$\{ctx\.[^}]*\}/).meta({
   id: 'variables',
   description:
-    'Text containing `${ctx.env}`, `${ctx.scope}`, `${ctx.slug}`, `${ctx.git.branch}`, `${ctx.git.base_branch}`, `${ctx.git.sha}`, `${ctx.git.short_sha}` or `${ctx.pr.number}`.',
+    'Text containing `${ctx.env}`, `${ctx.scope}`, `${ctx.slug}`, `${ctx.short_slug}`, `${ctx.git.branch}`, `${ctx.git.base_branch}`, `${ctx.git.sha}`, `${ctx.git.short_sha}` or `${ctx.pr.number}`.',
 });
 export const templateText = textWith(templatePattern).meta({
   id: 'template',

@@ -2,7 +2,7 @@ import { sha256 } from '../../../shared/json/sha256.ts';
 import { created, type Json, objectOf, ok, type SimRequest, type SimResponse } from '../kit/message.ts';
 import { mergePatch, objectAt, put } from '../rest/objects.ts';
 import type { Context } from '../rest/state.ts';
-import { bodyOf, collection, existing, type FakeApi, matching, notFound } from './collection.ts';
+import { bodyOf, collection, existing, type FakeApi, matching, nextSerial, notFound, pageAfter } from './collection.ts';
 
 const envelope = (result: unknown): Json => ({ success: true, errors: [], messages: [], result });
 
@@ -24,6 +24,24 @@ export const cloudflare: FakeApi = {
 export const render: FakeApi = {
   host: /^api\.render\.com$/,
   routes: {
+    ...collection('/v1/services', {
+      methods: ['DELETE'],
+      build: ({ serviceDetails, ...body }, serial) => ({
+        ...body,
+        id: `srv-${serial}`,
+        serviceDetails: { ...objectOf(serviceDetails), url: `https://${body['name']}.onrender.com` },
+      }),
+      created: (service) => created({ service, deployId: 'dep-1' }),
+      list(services, { query }) {
+        const { data } = pageAfter(matching(services, query, ['ownerId', 'name']), query.get('cursor'));
+        return ok(data.map((service) => ({ service, cursor: service['id'] })));
+      },
+    }),
+    ...collection('/v1/services/:service/deploys', {
+      methods: [],
+      build: ({ commitId }, serial) => ({ id: `dep-${serial}`, commit: { id: commitId }, status: 'created' }),
+      created,
+    }),
     ...collection('/v1/services/:service/env-vars', { methods: ['GET', 'DELETE'] }),
     'PUT /v1/services/:service/env-vars/:key': (request, ctx) =>
       ok(put(ctx, request.path, { key: request.params['key'], value: bodyOf(request)['value'] }).body),
@@ -36,10 +54,24 @@ function configVars(request: SimRequest, ctx: Context): SimResponse {
   return ok(vars.body);
 }
 
+function createHerokuApp(request: SimRequest, ctx: Context): SimResponse {
+  const { name } = bodyOf(request);
+  const path = request.path.replace(/\/teams\/apps$/, `/apps/${name}`);
+  if (objectAt(ctx, path)) return { status: 422, body: { id: 'invalid_params', message: 'Name is already taken' } };
+  const serial = String(nextSerial(ctx)).padStart(12, '0');
+  const urls = { git_url: `https://git.heroku.com/${name}.git`, web_url: `https://${name}-${serial}.herokuapp.com/` };
+  return created(put(ctx, path, { id: `00000000-0000-4000-8000-${serial}`, name, ...urls }).body);
+}
+
 export const heroku: FakeApi = {
   host: /^api\.heroku\.com$/,
   headers: { authorization: /^Bearer \S/, accept: /^application\/vnd\.heroku\+json; version=3$/ },
-  routes: { 'GET /apps/:app/config-vars': configVars, 'PATCH /apps/:app/config-vars': configVars },
+  routes: {
+    ...collection('/apps', { methods: ['GET', 'DELETE'], deleted: ok }),
+    'POST /teams/apps': createHerokuApp,
+    'GET /apps/:app/config-vars': configVars,
+    'PATCH /apps/:app/config-vars': configVars,
+  },
 };
 
 /** The first read of a new app finds nothing. Reading an app of another organization is refused. */

@@ -20,6 +20,7 @@ export const cases: Readonly<Record<string, RecipeCase>> = {
   'firebase.authorized_domain': { credential: 'simulated-key' },
   'fly_machines.app': { params: { network: 'previews' } },
   'github.repo_webhook': { params: { secret }, update: { events: ['issues', 'push'] } },
+  'heroku.app': { params: { team: 'shop', region: 'eu', stack: 'container' } },
   'heroku.config_var': { params: { app: 'shop', key: variable }, update: { value: 'new' } },
   'keycloak.client': {
     params: { name: 'Shop', description: 'Preview', web_origins: ['+'], enabled: true, service_account: true },
@@ -34,6 +35,7 @@ export const cases: Readonly<Record<string, RecipeCase>> = {
   },
   'railway.variable': { params: { name: variable, service_id: 'web', skip_deploys: true }, update: { value: 'new' } },
   'render.env_var': { params: { key: variable }, update: { value: 'new' } },
+  'render.web_service': { params: { dockerfile_path: './Dockerfile', plan: 'starter', region: 'frankfurt' } },
   'resend.api_key': { params: { domain_id: 'domain-1' } },
   'resend.webhook': { update: { events: ['email.sent'] } },
   'sentry.deploy': { params: { version: '1.0', url: 'https://example.com' }, remains: true },

@@ -13,7 +13,7 @@ export type ExchangeCheck = (exchange: Required<Exchange>) => readonly string[];
 export function checkerFor(document: Json): ExchangeCheck {
   const introspection = objectOf(document['data']) ?? document;
   if ('__schema' in introspection) return graphqlCheck(introspection as unknown as IntrospectionQuery);
-  return openapiCheck('openapi' in document ? document : configVarsAsOpenapi(document));
+  return openapiCheck('openapi' in document ? document : herokuAsOpenapi(document));
 }
 
 /** Runs the request on the real schema, with the fake's data as the result. */
@@ -87,31 +87,35 @@ function normalize(document: Json, side: 'request' | 'response'): Description {
   }) as Description;
 }
 
-interface MapSchema {
-  readonly patternProperties: Json;
+interface HyperLink {
+  readonly href: string;
+  readonly method: string;
+  readonly schema?: Json;
+  readonly targetSchema?: Json;
 }
 
-interface ConfigVars {
-  readonly definitions: { readonly config_vars: MapSchema };
-  readonly links: readonly { readonly href: string; readonly method: string; readonly schema?: MapSchema }[];
-}
-
-function configVarsAsOpenapi(document: Json): Json {
-  const { links, definitions } = valueAt(document, ['definitions', 'config-var']) as ConfigVars;
-  const content = ({ patternProperties }: MapSchema): Json => ({
-    content: {
-      'application/json': { schema: { type: 'object', additionalProperties: Object.values(patternProperties)[0] } },
-    },
-  });
-  const paths: Record<string, Json> = {};
-  for (const { href, method, schema } of links) {
-    const path = href.replaceAll(/\{\(%23%2Fdefinitions%2F([a-z]+)[^}]*\}/g, '{$1}');
-    const operation = {
-      parameters: [{ name: 'app', in: 'path' }],
-      requestBody: schema && content(schema),
-      responses: { 200: content(definitions.config_vars) },
-    };
-    paths[path] = { ...paths[path], [method.toLowerCase()]: operation };
+function herokuAsOpenapi(document: Json): Json {
+  function inline(node: unknown): unknown {
+    if (Array.isArray(node)) return node.map(inline);
+    if (!objectOf(node)) return node;
+    const { $ref, patternProperties, definitions: _definitions, links: _links, ...rest } = node as Json;
+    if ($ref) return inline(valueAt(document, String($ref).split('/').slice(1)));
+    if (patternProperties) return { type: 'object', additionalProperties: Object.values(patternProperties)[0] };
+    return Object.fromEntries(Object.entries(rest).map(([key, value]) => [key, inline(value)]));
   }
+  const content = (schema: Json | undefined): Json | undefined =>
+    schema && { content: { 'application/json': { schema: inline(schema) } } };
+  const paths: Record<string, Json> = {};
+  for (const name of ['app', 'team-app', 'config-var'])
+    for (const link of valueAt(document, ['definitions', name, 'links']) as HyperLink[]) {
+      const path = link.href.replaceAll(/\{\(%23%2Fdefinitions%2F([a-z]+)[^}]*\}/g, '{$1}');
+      const response = content(link.targetSchema ?? { $ref: `#/definitions/${name}` });
+      const operation = {
+        parameters: [...path.matchAll(/\{(\w+)\}/g)].map(([, param]) => ({ name: param, in: 'path' })),
+        requestBody: content(link.schema),
+        responses: { [link.method === 'POST' ? 201 : 200]: response },
+      };
+      paths[path] = { ...paths[path], [link.method.toLowerCase()]: operation };
+    }
   return { paths };
 }
