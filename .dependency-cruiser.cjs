@@ -68,7 +68,7 @@ const layers = {
   'functions/cli/commands': '. approval release inspection servers setup',
   'functions/cli/doctor': '. ci installation',
   'functions/cli/drift': '.',
-  'functions/cli/init': 'repository stacks',
+  'functions/cli/init': 'model repository stacks',
   'functions/cli/init/migrations': 'source',
   'functions/cli/setup': 'session account * . trial',
   'functions/demo': 'harness output context actions chapters',

@@ -27,7 +27,7 @@ export const mainCommands = {
       flag('--ci-source <source>', 'where that workflow gets Lockkeeper, such as owner/lockkeeper@<commit>'),
       flag('--database <provider>', "who creates each preview's database, such as neon, or none"),
       flag('--database-variable <name>', 'the variable from which the app reads its connection string'),
-      flag('--app-host <provider>', "who hosts the app's previews, such as vercel, or none"),
+      flag('--app-host <provider>', "who hosts the app's previews, such as vercel or fly, or none"),
       flag('--visibility <kind>', "of the repository; if private, CI shows a failed preview command's output").choices([
         'private',
         'public',

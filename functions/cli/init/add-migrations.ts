@@ -1,17 +1,16 @@
 /** A later `init`: offers the migration lines that an existing plan lacks. Calls no provider. */
 
-import { relative, resolve } from 'node:path';
 import type { StarterDatabase } from '../../../shared/adapters/definition/starter.ts';
 import { commandOf } from '../../../shared/advice/command.ts';
 import type { Step } from '../../../shared/errors/advice.ts';
 import { type Problem, withAdvice } from '../../../shared/errors/error.ts';
 import type { Plan, PlanLine } from '../../../shared/model/config/plan.ts';
 import { plain } from '../../../shared/render/text/escape.ts';
-import { repositoryRoot } from '../checkout/project/project-folder.ts';
 import { confirm } from '../output/prompt.ts';
-import { type Answers, type Detected, detect, none } from './detect.ts';
-import { type Draft, withLines, withNotes } from './draft.ts';
-import { flow, type NewLine } from './line-text.ts';
+import { type Detected, detect, none } from './detect.ts';
+import { type Answers, doubtText } from './model/doubts.ts';
+import { type Draft, withCommandsAllowed, withLines, withNotes } from './draft.ts';
+import { flow, type NewLine } from './model/line-text.ts';
 import { freeId, type MigrationLines, migrationLines } from './migration-lines.ts';
 import { isUsable, type Migration, needsPostgres, titleOf } from './migrations/find.ts';
 import { valueFor } from './migrations/values.ts';
@@ -19,7 +18,8 @@ import { folderOf, previewMigrations } from './production-lines.ts';
 import { type Asking, askDatabase, askVariable, askVisibility } from './questions.ts';
 import { repositoryFiles } from './repository/repository-files.ts';
 import { chooseSections, databaseChoices, hostChoices, postgresSections, suggestedDatabase } from './sections.ts';
-import { starterPolicy } from './starter-policy.ts';
+
+type NewLines = Omit<MigrationLines, 'doubts'>;
 
 const addStep: Step = { verb: 'init', flags: { 'add-migrations': true }, to: 'add one' };
 
@@ -48,14 +48,11 @@ export async function offerMigrations(
   if (lines.length === 0) return { draft: withNotes(start, ...notes) };
   const { visibility } = await askVisibility(answers, asking);
   const comment = `Migrates the preview's database. Added by \`${commandOf({ verb: 'init' })}\`.`;
-  const draft = withLines(asking.cwd, start, lines, comment);
-  const root = repositoryRoot(asking.cwd);
-  const path = relative(root, resolve(asking.cwd, start.path)).replaceAll('\\', '/');
-  const policy = starterPolicy(root, path, lines, { lines: [], onTerraform: [] }, visibility);
-  return { draft: { ...withNotes(draft, ...notes, ...policy.notes), policy: policy.text } };
+  const draft = withNotes(withLines(asking.cwd, start, lines, comment), ...notes);
+  return { draft: withCommandsAllowed(asking.cwd, draft, visibility) };
 }
 
-const previewLinesOf = ({ lines }: Plan): PlanLine[] =>
+export const previewLinesOf = ({ lines }: Plan): PlanLine[] =>
   lines.filter(({ environments }) => environments?.includes('preview') ?? true);
 
 /** The migrations that no preview line seems to run. A line in another folder counts, unless that has its own tool. */
@@ -73,12 +70,12 @@ const databasesIn = (plan: Plan): StarterDatabase[] =>
     ),
   );
 
-function linesToAdd(plan: Plan, detected: Detected, answers: Answers): MigrationLines {
+function linesToAdd(plan: Plan, detected: Detected, answers: Answers): NewLines {
   const missing = missingMigrations(plan, detected.migrations);
   const existing = databasesIn(plan);
   const created = existing.length === 0 && missing.some(isUsable) ? newDatabase(plan, detected, answers) : undefined;
   const databases = created ? [created.database] : existing;
-  const { lines, notes } = migrationLines(
+  const { lines, notes, doubts } = migrationLines(
     missing,
     databases,
     plan.lines.map(({ id }) => id),
@@ -88,6 +85,7 @@ function linesToAdd(plan: Plan, detected: Detected, answers: Answers): Migration
     lines: [...(created?.lines ?? []), ...lines],
     notes: [
       ...(created?.notes ?? []),
+      ...doubts.map(doubtText),
       ...notes,
       ...(second ? ['The plan has several databases. Check that each new line migrates the right one.'] : []),
       ...(first ? appNotes(plan, missing.filter(isUsable), lines, first) : []),
@@ -100,7 +98,7 @@ function newDatabase(
   plan: Plan,
   detected: Detected,
   answers: Answers,
-): (MigrationLines & { readonly database: StarterDatabase }) | undefined {
+): (NewLines & { readonly database: StarterDatabase }) | undefined {
   const { database: chosen = databaseChoices.find(({ id }) => id in plan.providers)?.id } = answers;
   const [section] = postgresSections(chooseSections(detected, chosen ? { database: chosen } : {}));
   if (!section?.database || chosen === none) return undefined;
@@ -144,11 +142,19 @@ function appNotes(
       const from = expected.is === 'url' && wirings.find(([pattern]) => pattern.test(name))?.[1];
       return [name, from ? { from: from.replace(/^[^.]+/, database.line) } : valueFor(expected, database)] as const;
     });
-  return previewLinesOf(plan)
+  const ids = added.map((line) => line.id).join(', ');
+  const deploys = previewLinesOf(plan)
+    .filter((line) => line.releasesCode || line.recipe?.name === 'render.deploy')
+    .map(
+      ({ id }) =>
+        `If the app of line ${id} uses this database, add ${ids} to its \`depends_on\`, and set \`${flow(Object.fromEntries(wanted))}\` at its host.`,
+    );
+  const settings = previewLinesOf(plan)
     .filter(({ adapter, op }) => op === 'env' && hostChoices.some(({ id }) => id === adapter))
     .map(({ id, params }) => {
       const lacking = wanted.filter(([name]) => !Object.hasOwn(Object(params['values']), name));
       const values = lacking.length > 0 ? `, and \`${flow(Object.fromEntries(lacking))}\` to its \`values\`` : '';
-      return `If the app of line ${id} uses this database, add ${added.map((line) => line.id).join(', ')} to its \`depends_on\`${values}.`;
+      return `If the app of line ${id} uses this database, add ${ids} to its \`depends_on\`${values}.`;
     });
+  return [...settings, ...deploys];
 }

@@ -195,7 +195,7 @@ describe('an impossible request', () => {
     const app = repositoryWith(drizzle);
     await app.init();
     const said = await app.init('--ci', 'github', '--visibility', 'private', '--app-host', 'netlify');
-    expect(said).toMatch(/--app-host had no effect.*--visibility had no effect/);
+    expect(said).toMatch(/--app-host had no effect.* run `lockkeeper init --app-host netlify`/);
   });
 });
 

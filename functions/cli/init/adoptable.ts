@@ -5,7 +5,7 @@ import type { AdoptedLine, OpRegistry } from '../../../shared/model/op/op.ts';
 import type { RunReport } from '../../../shared/model/run/report.ts';
 import { redacted } from '../../../shared/redact/redactor.ts';
 import { listed } from '../../../shared/text/quoted.ts';
-import type { NewLine } from './line-text.ts';
+import type { NewLine } from './model/line-text.ts';
 import { freeId } from './migration-lines.ts';
 
 export interface UnmanagedResource {

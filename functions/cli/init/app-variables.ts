@@ -1,9 +1,9 @@
 import { directUrl, type Starter } from '../../../shared/adapters/definition/starter.ts';
 import type { PlanValue } from '../../../shared/model/config/plan.ts';
 import { type App, starters } from './detect.ts';
-import { flow } from './line-text.ts';
+import { flow } from './model/line-text.ts';
 import { isUsable } from './migrations/find.ts';
-import { partsAmong } from './migrations/source/connection.ts';
+import { allAs, partsAmong, url } from './migrations/source/connection.ts';
 import { valueFor } from './migrations/values.ts';
 
 /** Values that lead to the preview's database, by variable name. */
@@ -33,7 +33,10 @@ export function byPrecedence<S extends Starter>(sections: readonly S[]): S[] {
 export function wireVariables(sections: readonly Starter[], app: App, needsDatabase: boolean): Wired {
   const wirings = byPrecedence(sections).flatMap((section) => section.wirings ?? []);
   const database = byPrecedence(sections).find((section) => section.wirings)?.database;
-  const ofTools = app.migrations.filter(isUsable).flatMap(({ tool }) => Object.entries(tool.variables));
+  const declared = allAs(needsDatabase && app.databaseVariable ? [app.databaseVariable] : [], url);
+  const ofTools = [declared, ...app.migrations.filter(isUsable).map(({ tool }) => tool.variables)].flatMap(
+    (variables) => Object.entries(variables),
+  );
   const outputOf = (name: string): string | undefined => wirings.find(([pattern]) => pattern.test(name))?.[1];
   const wired = new Map<string, PlanValue>();
   for (const [pattern, from, fallback] of wirings) {
@@ -59,8 +62,11 @@ export const unwiredVariables = ({ variables }: App, wired: Wired): string[] =>
     (name) => /(^|_)(DATABASE|DB|POSTGRES|MYSQL)_|^PG(HOST|USER|PASSWORD|DATABASE)/.test(name) && !wired.has(name),
   );
 
-export function valueRows({ variables }: App, wired: Wired): string[] {
-  const proposed = variables.filter((name) => !isTooling(name) && !wired.has(name)).slice(0, maxSuggestedVariables);
+export const otherVariables = ({ variables }: App, wired: Wired): string[] =>
+  variables.filter((name) => !isTooling(name) && !wired.has(name));
+
+export function valueRows(app: App, wired: Wired): string[] {
+  const proposed = otherVariables(app, wired).slice(0, maxSuggestedVariables);
   return [
     wired.size > 0 ? '    values:' : '    # values:',
     ...[...wired].map(([name, value]) => `      ${name}: ${flow(value)}`),

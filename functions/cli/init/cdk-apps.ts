@@ -1,4 +1,4 @@
-import type { NewLine } from './line-text.ts';
+import type { NewLine } from './model/line-text.ts';
 import { type Commands, commandsOf, packageManagerOf, pythonLauncher } from './repository/package-manager.ts';
 import { folderNames, type Project, type ProjectFolder, scriptsOf } from './repository/project-folders.ts';
 

@@ -18,7 +18,8 @@ import type { CommandResult, Screen } from '../../queries/result.ts';
 import { foldersUpToRoot, repositoryRoot } from '../checkout/project/project-folder.ts';
 import type { Input } from '../model/input.ts';
 import { addProduction } from './add-production.ts';
-import { type AnswerName, type Answers, type Detected, detect } from './detect.ts';
+import { type Detected, detect } from './detect.ts';
+import { type Answers, doubtComment, doubtText, listOf } from './model/doubts.ts';
 import { draftOf } from './draft.ts';
 import { editRows, type PolicyWrite, policyWriteOf, writePolicy } from './extend-files.ts';
 import { chooseParts, offerText } from './production-parts.ts';
@@ -26,7 +27,7 @@ import { scanProject } from './repository/project-files.ts';
 import { repositoryFiles } from './repository/repository-files.ts';
 import { type StackLines, stackLines } from './stack-lines.ts';
 import { inReleaseOrder } from './stacks/environments.ts';
-import { exampleTitles, type StarterPlan, starterPlan } from './starter.ts';
+import { examplesText, idsInText, type StarterPlan, starterPlan } from './starter.ts';
 import { previewEnvironments, starterPolicy } from './starter-policy.ts';
 
 /** A path from the working directory, and the file's content. */
@@ -48,7 +49,7 @@ interface Generated {
 
 /** Creates a plan file from the repository's files, and the policy that it needs. @throws LockkeeperError USAGE */
 export async function createPlanFile(
-  input: Input<never, 'adopt' | 'dryRun' | AnswerName>,
+  input: Input<never, 'adopt' | 'dryRun'> & Answers,
   cwd: string,
 ): Promise<CommandResult> {
   const { dryRun = false } = input;
@@ -85,12 +86,11 @@ export async function createPlanFile(
 async function generate(cwd: string, path: string, modeline: string, answers: Answers): Promise<Generated> {
   const files = repositoryFiles(cwd);
   const detected = detect(files, answers);
-  // This includes the lines that the user may uncomment.
   const withoutStacks = starterPlan(detected, answers);
-  const otherLines = withoutStacks.assumed ? '' : withoutStacks.text;
+  const reserved = withoutStacks.examples.length > 0 ? [] : idsInText(withoutStacks.text);
   const root = repositoryRoot(cwd);
-  const stacks = await stackLines(files, otherLines.match(/(?<=- (\{ )?id: )[\w-]+/g) ?? [], previewEnvironments(root));
-  const starter = starterPlan(detected, answers, stacks.rows);
+  const stacks = await stackLines(files, reserved, previewEnvironments(root), answers);
+  const starter = starterPlan(detected, answers, stacks);
   const text = `${modeline}\n${starter.text}`;
   const { plan, problems } = readPlan(text, path, registry);
   if (problems[0]) throw new LockkeeperError(problems[0]);
@@ -105,12 +105,14 @@ async function generate(cwd: string, path: string, modeline: string, answers: An
   const start = { ...draftOf({ path, bytes: Buffer.from(text), plan: plan as Plan }), policy: policy.text };
   const draft = addProduction(cwd, start, parts);
   const offer = offerText(draft.plan, path);
-  const notes = [...detected.notes, ...starter.notes, ...policy.notes, ...draft.notes];
+  const doubts = [...starter.doubts, ...starter.hostDoubts, ...stacks.doubts];
+  const closing = `${doubtComment(doubts)}${offer ? commentOf(offer) : ''}`;
+  const notes = [...detected.notes, ...doubts.map(doubtText), ...starter.notes, ...policy.notes, ...draft.notes];
   return {
     detected,
     stacks,
     starter,
-    plan: [path, offer ? `${String(draft.bytes).trimEnd()}\n${commentOf(offer)}` : String(draft.bytes)],
+    plan: [path, closing ? `${String(draft.bytes).trimEnd()}\n${closing}` : String(draft.bytes)],
     policy: policyWriteOf(cwd, draft),
     edits: draft.edits,
     offer,
@@ -130,24 +132,25 @@ const newFiles = ({ plan, policy }: Generated): NewFile[] => [
 function detectedDocument({ detected, starter, stacks }: Generated): CommandResult['document'] {
   const { found, unsupported, recipes, apps, migrations } = detected;
   return {
-    found,
+    found: [...found, ...foundHosts(starter)],
     unsupported,
     recipes,
     apps: apps.map(({ path }) => path),
     migrations: migrations.map(({ tool, folder }) => ({ name: tool.name, path: folder.path })),
     todo: starter.todo,
-    assumed: starter.assumed,
+    assumed: starter.examples.length > 0,
     ...(stacks.lines.length > 0 && { stacks: stacks.lines }),
   };
 }
 
-/** Names the first few, since every package of a large workspace can be evidence. */
-const listOf = (evidence: readonly string[]): string =>
-  [...evidence.slice(0, 4), ...(evidence.length > 4 ? [`and ${evidence.length - 4} more`] : [])].join(', ');
+const foundHosts = ({ deployments }: StarterPlan): Detected['found'] =>
+  deployments.flatMap(({ host: { id, title }, evidence }) =>
+    evidence.length > 0 ? { id, name: title, evidence } : [],
+  );
 
-function foundRows({ detected: { found, apps, migrations, cdkApps }, stacks }: Generated): string[] {
+function foundRows({ detected: { found, apps, migrations, cdkApps }, stacks, starter }: Generated): string[] {
   return [
-    ...found.map(({ name, evidence }) => `${name}: ${listOf(evidence)}`),
+    ...[...found, ...foundHosts(starter)].map(({ name, evidence }) => `${name}: ${listOf(evidence)}`),
     ...migrations.map(({ tool, folder }) => `${tool.name}: ${folder.shown(tool.evidence)}`),
     ...cdkApps.map(({ evidence }) => `AWS CDK: ${evidence}`),
     ...(apps.length > 1 ? [`Apps: ${apps.map(({ path }) => path).join(', ')}`] : []),
@@ -175,7 +178,7 @@ const otherRows = ({ detected: { unsupported, recipes }, starter }: Generated, r
   ...recipes.map(({ id, name, evidence }) =>
     say(reader, `${name}: ${listOf(evidence)}.`, { verb: 'recipe', name: id, when: 'For lines to add' }),
   ),
-  ...(starter.assumed ? [`No provider detected. Using ${exampleTitles} as examples.`] : []),
+  ...(starter.examples.length > 0 ? [`No provider detected. Using ${examplesText(starter.examples)}.`] : []),
 ];
 
 function nextStep({ detected, stacks, starter, policy, hasProduction }: Generated, reader: Reader): string {
@@ -183,6 +186,8 @@ function nextStep({ detected, stacks, starter, policy, hasProduction }: Generate
   const [first] = [...environmentsOf(stacks), ...detected.cdkApps.flatMap(({ line }) => line.environments)];
   if (first !== undefined)
     return say(reader, { verb: 'plan', scope: { environment: first }, when: 'Next', first: commit });
+  if (idsInText(starter.text).length === 0)
+    return say(reader, { verb: 'validate', when: 'Next', first: 'add the lines that you need' });
   return say(
     reader,
     { verb: 'validate', when: 'Next', first: starter.todo.length > 0 ? 'fill in the placeholders' : undefined },

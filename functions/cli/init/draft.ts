@@ -1,6 +1,7 @@
 /** The plan and the policy in memory, so that `init` checks all its changes before it writes one. */
 
 import { isUtf8 } from 'node:buffer';
+import { relative, resolve } from 'node:path';
 import { registry } from '../../../shared/adapters/registry.ts';
 import { throwProblems } from '../../../shared/errors/details.ts';
 import { type LockkeeperError, type Problem, usageError } from '../../../shared/errors/error.ts';
@@ -15,10 +16,11 @@ import type { PlanFile } from '../checkout/project/plan-file.ts';
 import { readPolicyFile } from '../checkout/project/policy-file.ts';
 import { repositoryRoot } from '../checkout/project/project-folder.ts';
 import { mergedRecipes } from '../checkout/project/recipe-files.ts';
+import type { Answers } from './model/doubts.ts';
 import { appendLines } from './insert.ts';
-import { flow, flowText, type NewLine } from './line-text.ts';
+import { flow, flowText, type NewLine } from './model/line-text.ts';
 import { setValue } from './set-value.ts';
-import { policyHeader } from './starter-policy.ts';
+import { policyHeader, starterPolicy } from './starter-policy.ts';
 
 type DraftPlan = Pick<PlanFile, 'path' | 'bytes' | 'plan'>;
 
@@ -33,6 +35,8 @@ export interface Draft extends DraftPlan {
   /** What the user has to do or know. */
   readonly notes: readonly string[];
 }
+
+export type PolicyDraft = Pick<Draft, 'policy' | 'edits'>;
 
 export const draftOf = ({ path, bytes, plan }: DraftPlan): Draft => ({
   path,
@@ -86,7 +90,7 @@ export function withPlanValue(cwd: string, draft: Draft, path: Path, value: Plan
 }
 
 /** Creates the policy if there is none. @throws LockkeeperError USAGE, POLICY_INVALID */
-export function withPolicyValue(cwd: string, draft: Draft, path: Path, value: PlanValue): Draft {
+export function withPolicyValue<D extends PolicyDraft>(cwd: string, draft: D, path: Path, value: PlanValue): D {
   const existing = policyInWorkingTree(repositoryRoot(cwd));
   const before = draft.policy === undefined ? (existing ?? Buffer.from(newPolicy)) : Buffer.from(draft.policy);
   const policy = edited(before, path, value);
@@ -96,8 +100,16 @@ export function withPolicyValue(cwd: string, draft: Draft, path: Path, value: Pl
   return { ...draft, policy, edits: existing ? [...draft.edits, setting] : draft.edits };
 }
 
+/** Creates the policy that the appended commands need, or says what the existing one lacks. */
+export function withCommandsAllowed(cwd: string, draft: Draft, visibility: Answers['visibility']): Draft {
+  const root = repositoryRoot(cwd);
+  const path = relative(root, resolve(cwd, draft.path)).replaceAll('\\', '/');
+  const { text, notes } = starterPolicy(root, path, draft.lines, { lines: [], onTerraform: [] }, visibility);
+  return { ...withNotes(draft, ...notes.filter((note) => !draft.notes.includes(note))), policy: text };
+}
+
 /** The policy as it will be. @throws LockkeeperError POLICY_INVALID */
-export function policyOfDraft(cwd: string, { policy: text }: Draft): Policy {
+export function policyOfDraft(cwd: string, { policy: text }: PolicyDraft): Policy {
   const { policy, problems = [] } = (text === undefined ? readPolicyFile(cwd) : readPolicy(text, policyPath)) ?? {};
   throwProblems(problems);
   return policy ?? policyOf();

@@ -1,8 +1,8 @@
-/** A later `init`: adds the migrations that previews and production lack to an existing plan and policy. Calls no provider. */
+/** A later `init`: adds the migrations and the app's lines that it lacks to an existing plan and policy. Calls no provider. */
 
 import { join, relative, resolve } from 'node:path';
 import { anyReader } from '../../../shared/advice/reader.ts';
-import { say } from '../../../shared/advice/sentences.ts';
+import { problemSentences, say } from '../../../shared/advice/sentences.ts';
 import { type Problem, usageError } from '../../../shared/errors/error.ts';
 import { createFile, replaceFile, writing } from '../../../shared/platform/write-file.ts';
 import { policyPath } from '../../../shared/policy/policy.ts';
@@ -12,10 +12,11 @@ import type { CommandResult, Screen } from '../../queries/result.ts';
 import { policyInWorkingTree } from '../checkout/project/listed-plans.ts';
 import { type PlanFile, readPlanBytes } from '../checkout/project/plan-file.ts';
 import { repositoryRoot } from '../checkout/project/project-folder.ts';
+import { addApp } from './add-app.ts';
 import { offerMigrations } from './add-migrations.ts';
 import { addProduction } from './add-production.ts';
-import type { Answers } from './detect.ts';
-import { type Draft, draftOf, withNotes } from './draft.ts';
+import type { Answers } from './model/doubts.ts';
+import { type Draft, draftOf, type PolicyDraft, withNotes } from './draft.ts';
 import { chooseParts, offerText } from './production-parts.ts';
 import type { Asking } from './questions.ts';
 
@@ -39,12 +40,17 @@ export async function extendFiles(
 ): Promise<Offer> {
   const { cwd, prompt } = asking;
   const { draft: migrated, offer } = await offerMigrations(flags, draftOf(file), asking);
-  const start = migrated ?? draftOf(file);
+  const extended = (await addApp(flags, migrated ?? draftOf(file), asking)) ?? migrated;
+  const start = extended ?? draftOf(file);
   const parts = await chooseParts(start.plan, flags.production, prompt);
   const unasked = prompt || flags.production ? undefined : offerText(start.plan, file.path);
   const notes = unasked ? [`No line migrates production. ${unasked}`] : [];
-  if (!migrated && parts.length === 0) return { warnings: [...(offer ? [offer] : []), ...notes.map(incomplete)] };
-  const draft = withNotes(addProduction(cwd, start, parts), ...notes);
+  if (!extended && parts.length === 0) return { warnings: [...(offer ? [offer] : []), ...notes.map(incomplete)] };
+  const draft = withNotes(
+    addProduction(cwd, start, parts),
+    ...notes,
+    ...(offer ? [problemSentences(offer, anyReader)] : []),
+  );
   const policy = policyWriteOf(cwd, draft);
   if (!flags.dryRun) {
     // The policy comes first: once the plan has the lines, a repeated `init` would not write it.
@@ -54,7 +60,7 @@ export async function extendFiles(
   return { result: resultOf({ draft, policy, dryRun: flags.dryRun === true, isForProduction: parts.length > 0 }) };
 }
 
-export function policyWriteOf(cwd: string, { policy: text }: Draft): PolicyWrite | undefined {
+export function policyWriteOf(cwd: string, { policy: text }: PolicyDraft): PolicyWrite | undefined {
   const root = repositoryRoot(cwd);
   const path = relative(cwd, join(root, policyPath));
   return text === undefined ? undefined : { path, text, isNew: policyInWorkingTree(root) === undefined };
@@ -90,7 +96,12 @@ function resultOf(extension: Extension): CommandResult {
       ...(draft.edits.length > 0 && { edits: draft.edits }),
       warnings: draft.notes.map(incomplete),
       ...(policy && { policy: policy.path }),
-      ...(dryRun && { dryRun, text: draft.added, ...(policy && { policyText: policy.text }) }),
+      ...(dryRun && {
+        dryRun,
+        text: draft.added,
+        planText: String(draft.bytes),
+        ...(policy && { policyText: policy.text }),
+      }),
     },
     text: (screen) => `${rowsOf(extension, screen).join('\n')}\n`,
   };

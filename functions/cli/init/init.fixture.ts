@@ -23,8 +23,8 @@ export interface Initialized {
 type User = Omit<Asking, 'cwd'> & { readonly flags?: readonly string[] };
 
 /** Runs `init` with a user's flags, terminal and variables. */
-export const initAs = (user: User, files: Files, top?: string): Promise<Initialized> =>
-  init(files, top, undefined, undefined, user);
+export const initAs = (user: User, files: Files, top?: string, path?: string): Promise<Initialized> =>
+  init(files, top, undefined, path, user);
 
 /** Writes the files to a repository, and runs `init` in it. */
 export async function init(
@@ -43,16 +43,16 @@ export async function init(
     document: { environment: 'preview', lines: [], drift: [] },
     text: () => '',
   }));
-  const plan = readFileSync(join(cwd, path), 'utf8');
-  const changes: Record<string, unknown>[] = parse(plan).changes;
-  const policyFile = join(top, 'lockkeeper.yaml');
+  const read = (file: string): string => (existsSync(file) ? readFileSync(file, 'utf8') : '');
+  const plan = read(join(cwd, path));
+  const changes: Record<string, unknown>[] = parse(plan)?.changes ?? [];
   return {
     lines: Object.fromEntries(
       changes.map(({ id, adapter: _a, op: _o, environments: _e, when_changed: _w, ...params }) => [id, params]),
     ),
     each: (key) => Object.fromEntries(changes.flatMap((line) => (key in line ? [[line['id'], line[key]]] : []))),
     plan,
-    policy: existsSync(policyFile) ? readFileSync(policyFile, 'utf8') : '',
+    policy: read(join(top, 'lockkeeper.yaml')),
     warnings: (result.document['warnings'] as Problem[]).map(({ message, hint }) =>
       hint ? `${message} ${hint}` : message,
     ),

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { registry } from '../../../shared/adapters/registry.ts';
 import { readPlan } from '../../../shared/plan/read/read.ts';
 import { appendLines as inserted } from './insert.ts';
-import type { NewLine } from './line-text.ts';
+import type { NewLine } from './model/line-text.ts';
 
 const withLines = (...given: Parameters<typeof inserted>): Buffer => inserted(...given).bytes;
 
@@ -45,12 +45,17 @@ const files: Readonly<Record<string, string>> = {
   'brackets on one line': `${head}changes: [${db}]\n`,
   'brackets on several lines, and a comma at the end': `${head}changes: [\n  ${db}, # one\n]\n`,
   'brackets with a comment before they close': `${head}changes: [\n  ${db} # one\n  ]`,
-  'an empty list': `${head}changes: []\n`,
   'an empty list with a remark': `${head}changes: [ # none yet\n]\n`,
   'a document that is ended': `---\n${head}changes:\n  - ${db}\n...\n`,
 };
 
 describe('appendLines', () => {
+  it.each(['\n', '\r\n'])('turns an empty list into a block, with the line ending %j', (ending) => {
+    const after = withLines(Buffer.from(`${head}changes: []\n\n# end\n`.replaceAll('\n', ending)), [second], 'new');
+    const block = '  # new\n  - id: branch-main\n    adapter: neon\n    op: branch\n    environments: [preview]\n';
+    expect(String(after)).toBe(`${head}changes:\n${block}    name: "feat/x: y"\n\n# end\n`.replaceAll('\n', ending));
+  });
+
   it.each(Object.entries(files))('%s: keeps every byte and appends after the existing lines', (_, text) => {
     const before = Buffer.from(text);
     const plan = readPlan(before, 'p.yaml', registry);

@@ -1,9 +1,9 @@
 import { isMap, isSeq, parseDocument, type YAMLSeq } from 'yaml';
 import { type LockkeeperError, usageError } from '../../../shared/errors/error.ts';
-import { blockLines, flowText, type NewLine } from './line-text.ts';
+import { blockLines, flowText, type NewLine } from './model/line-text.ts';
 
 /**
- * Appends lines to `changes` in a valid plan file. Keeps every existing byte, and matches the file's indentation and line endings.
+ * Appends lines to `changes` in a valid plan file. Keeps every existing byte but the brackets of `changes: []`, and matches the file's indentation and line endings.
  * @returns the new file and the inserted text.
  * @throws LockkeeperError USAGE if `changes` is an alias or not a list.
  */
@@ -16,18 +16,39 @@ export function appendLines(
   const document = parseDocument(text, { keepSourceTokens: true, logLevel: 'silent', merge: true, uniqueKeys: false });
   const changes = isMap(document.contents) ? document.contents.get('changes', true) : undefined;
   if (!isSeq(changes) || !changes.srcToken || !changes.range) throw cannotAdd(lines);
-  const { at, added } =
-    changes.srcToken.type === 'flow-collection'
+  const isBlock = isMap(document.contents) && !document.contents.flow;
+  const empty = /^changes:( \[\])(?=\r?$)/dm.exec(text)?.indices?.[1];
+  const {
+    at,
+    added,
+    end = at,
+  } = isBlock && empty?.[1] === changes.range[1]
+    ? replaceEmptyList(text, empty, lines, comment)
+    : changes.srcToken.type === 'flow-collection'
       ? insertInFlowList(text, changes, lines)
       : insertInBlockList(text, changes, lines, comment);
-  const offset = Buffer.byteLength(text.slice(0, at));
-  return { bytes: Buffer.concat([bytes.subarray(0, offset), Buffer.from(added), bytes.subarray(offset)]), added };
+  const [from, to] = [at, end].map((offset) => Buffer.byteLength(text.slice(0, offset)));
+  return { bytes: Buffer.concat([bytes.subarray(0, from), Buffer.from(added), bytes.subarray(to)]), added };
 }
 
 interface Insertion {
   /** UTF-16 offset into the text. */
   readonly at: number;
   readonly added: string;
+  /** Where the text that it replaces ends. Default: `at`. */
+  readonly end?: number;
+}
+
+const newlineOf = (text: string): string => /\r?\n/.exec(text)?.[0] ?? '\n';
+
+function replaceEmptyList(
+  text: string,
+  [at, end]: [number, number],
+  lines: readonly NewLine[],
+  comment: string,
+): Insertion {
+  const rows = [`# ${comment}`, ...lines.flatMap(blockLines)].map((row) => `${newlineOf(text)}  ${row}`);
+  return { at, end, added: rows.join('') };
 }
 
 function insertInFlowList(text: string, changes: YAMLSeq, lines: readonly NewLine[]): Insertion {
@@ -52,7 +73,7 @@ function insertInBlockList(text: string, changes: YAMLSeq, lines: readonly NewLi
   if (!dash || !last?.range) throw cannotAdd(lines);
   const indent = text.slice(lineStart(text, dash.offset), dash.offset).replace(/^\uFEFF/, '');
   if (indent.trim() !== '') throw cannotAdd(lines);
-  const newline = /\r?\n/.exec(text)?.[0] ?? '\n';
+  const newline = newlineOf(text);
   const block = [`# ${comment}`, ...lines.flatMap(blockLines)].map((line) => indent + line).join(newline);
   const end = endOfItem(text, last.range[1]);
   const startsLine = end === lineStart(text, end);

@@ -1,13 +1,11 @@
 /** Notes on lines, as comments in the plan file and as warnings. Neither repeats itself. */
-import { blockLines, type NewLine } from './line-text.ts';
+import { blockLines, type NewLine, oneLine } from './model/line-text.ts';
 import type { Note } from './stacks/link-stacks.ts';
 
 interface Annotated {
   readonly line: NewLine;
   readonly notes: readonly Note[];
 }
-
-export const oneLine = (text: string): string => text.replace(/[\p{Cc}\p{Zl}\p{Zp}]/gu, ' ');
 
 /** The rows of the lines below `changes`, and the messages that sum up their notes. */
 export function annotate(written: readonly Annotated[]): { readonly rows: string[]; readonly messages: string[] } {

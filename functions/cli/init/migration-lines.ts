@@ -3,8 +3,9 @@ import type { Refusal, StarterDatabase } from '../../../shared/adapters/definiti
 import { anyReader } from '../../../shared/advice/reader.ts';
 import { say } from '../../../shared/advice/sentences.ts';
 import type { Advice, Step } from '../../../shared/errors/advice.ts';
-import type { NewLine } from './line-text.ts';
-import { foldersOf, isUsable, type Migration, titleOf } from './migrations/find.ts';
+import type { Doubt } from './model/doubts.ts';
+import type { NewLine } from './model/line-text.ts';
+import { foldersOf, isUsable, lacksVariable, type Migration, titleOf } from './migrations/find.ts';
 import { text } from './migrations/source/connection.ts';
 import { droppedFlagNotes, stepsOf } from './migrations/source/script-steps.ts';
 import { valuesFor } from './migrations/values.ts';
@@ -13,14 +14,25 @@ import { folderNames, scriptsOf } from './repository/project-folders.ts';
 export interface MigrationLines {
   readonly lines: readonly NewLine[];
   readonly notes: readonly string[];
+  readonly doubts: readonly Doubt[];
 }
 
 const again = { verb: 'init', flags: { 'add-migrations': true } } as const;
 const withVariable: Step = { verb: 'init', flags: { ...again.flags, 'database-variable': { blank: 'name' } } };
 
-/** Each continues a sentence. */
-const reasons: Readonly<Record<Refusal, Advice>> = {
+export const variableName = /^(?!(PATH|HOME|TMPDIR|LOCKKEEPER_.*)$)[A-Za-z_]\w{0,80}$/;
+
+/** Each continues a sentence, and may give the next step. */
+const reasons: Readonly<Record<Refusal, readonly [string, ...Advice]>> = {
   'other-database': ['its database is not PostgreSQL.'],
+  'unknown-database': [
+    'nothing shows that its database is PostgreSQL.',
+    'If it is, add a command line that migrates it.',
+  ],
+  'other-driver': [
+    "its driver takes no connection string, so it cannot reach a preview's database.",
+    { ...again, first: 'let it read one from a variable' },
+  ],
   'fixed-connection': [
     'its configuration contains a fixed connection string or host.',
     { ...again, first: 'make it read a variable' },
@@ -39,7 +51,10 @@ const reasons: Readonly<Record<Refusal, Advice>> = {
   ],
   'unsafe-script': ['it may reset a database, ask questions or choose its own connection.'],
   'old-version': ['its version has no command that applies migrations.', { ...again, first: 'upgrade it' }],
-  'own-program': ['it has migrations in Go, which only your own program can run. Add a command line that starts it.'],
+  'own-program': [
+    'it has migrations in Go, which only your own program can run.',
+    'Add a command line that starts it.',
+  ],
 };
 
 /** An id that none of `taken` has. */
@@ -63,18 +78,34 @@ export function migrationLines(
     freeId(usable.length > 1 ? `migrate-${name}` : 'migrate', taken),
   );
   const refused = migrations.filter((one) => !isUsable(one) || databases.length === 0);
-  const reasonOf = ({ tool }: Migration): string =>
-    tool.refusal
-      ? say(anyReader, ...reasons[tool.refusal])
-      : 'the plan has no PostgreSQL branch to run it on. If it uses PostgreSQL, choose a provider with `--database`.';
   const shareOne = new Set(usable.map(({ database }) => database)).size < usable.length;
   return {
     lines: usable.map((one, index) => lineOf(one, ids[index] ?? '', one.database, ids[index - 1])),
+    doubts: refused.map(migrationDoubt),
     notes: [
-      ...refused.map((one) => `No migration line was written for ${titleOf(one)}: ${reasonOf(one)}`),
       ...usable.flatMap(notesOf),
       ...(shareOne ? [`The lines ${ids.join(', ')} migrate the same database. Check that they share one.`] : []),
     ],
+  };
+}
+
+const noBranch = [
+  'the plan has no PostgreSQL branch to run it on.',
+  'If it uses PostgreSQL, choose a provider with `--database`.',
+] as const;
+
+export function migrationDoubt(migration: Migration): Doubt {
+  const { refusal } = migration.tool;
+  const [why, ...advice] = refusal ? reasons[refusal] : noBranch;
+  const question: Doubt['question'] = {
+    text: `Which variable gives ${titleOf(migration)} its connection string?`,
+    accepts: { test: (name) => variableName.test(name), retry: 'Type a name such as DATABASE_URL.' },
+    answer: (answers, databaseVariable) => ({ ...answers, databaseVariable }),
+  };
+  return {
+    saw: `No migration line was written for ${titleOf(migration)}: ${why}`,
+    remedy: say(anyReader, ...advice),
+    ...(lacksVariable(migration) && { question }),
   };
 }
 

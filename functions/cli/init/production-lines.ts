@@ -3,7 +3,7 @@
 import { posix } from 'node:path';
 import { isSecret, type Params, type Plan, type PlanLine, type PlanValue } from '../../../shared/model/config/plan.ts';
 import { referencesIn } from '../../../shared/plan/references.ts';
-import type { NewLine } from './line-text.ts';
+import type { NewLine } from './model/line-text.ts';
 import { freeId } from './migration-lines.ts';
 import { databaseChoices } from './sections.ts';
 

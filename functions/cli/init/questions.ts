@@ -4,32 +4,37 @@ import { usageError } from '../../../shared/errors/error.ts';
 import { isPlainMap, tryParseObject } from '../../../shared/json/json-value.ts';
 import { defaultPlanPath } from '../../../shared/model/config/plan.ts';
 import { readPlan } from '../../../shared/plan/read/read.ts';
-import { plain } from '../../../shared/render/text/escape.ts';
 import { runGh } from '../checkout/git/gh.ts';
 import { findRemote } from '../checkout/git/remote.ts';
 import { readPolicyFile } from '../checkout/project/policy-file.ts';
+import { repositoryRoot } from '../checkout/project/project-folder.ts';
 import type { Context } from '../model/context.ts';
 import { confirm, type Prompt } from '../output/prompt.ts';
-import { type Answers, detect, none } from './detect.ts';
-import { isUsable, lacksVariable, type Migration, titleOf } from './migrations/find.ts';
+import { hostNames } from './deployments.ts';
+import { detect, none } from './detect.ts';
+import { type Answers, settle } from './model/doubts.ts';
+import { migrationDoubt, variableName } from './migration-lines.ts';
+import { lacksVariable, type Migration } from './migrations/find.ts';
+import { runsIn } from './production-lines.ts';
 import { chooseParts } from './production-parts.ts';
 import { readProjectFile } from './repository/project-files.ts';
-import { repositoryFiles } from './repository/repository-files.ts';
-import { databaseChoices, hostChoices, type Section, suggestedDatabase, suggestedHost } from './sections.ts';
+import { type RepositoryFiles, repositoryFiles } from './repository/repository-files.ts';
+import { databaseChoices, suggestedDatabase, suggestedHost } from './sections.ts';
+import { stackLines } from './stack-lines.ts';
 import { starterPlan } from './starter.ts';
+import { previewEnvironments } from './starter-policy.ts';
 
 export interface Asking extends Pick<Context, 'cwd'>, Partial<Pick<Context, 'environment'>> {
   readonly prompt?: Prompt | undefined;
 }
 
-const variableName = /^(?!(PATH|HOME|TMPDIR|LOCKKEEPER_.*)$)[A-Za-z_]\w{0,80}$/;
-const namesOf = (choices: readonly Section[]): string[] => [...choices.map(({ id }) => id), none];
+const databaseNames = [...databaseChoices.map(({ id }) => id), none];
 
 /** @throws LockkeeperError USAGE, which repeats no value because it could be a connection string. */
 export function checkAnswers({ database, appHost, databaseVariable }: Answers): void {
   const given = [
-    ['--database', database, namesOf(databaseChoices)],
-    ['--app-host', appHost, namesOf(hostChoices)],
+    ['--database', database, databaseNames],
+    ['--app-host', appHost, hostNames],
   ] as const;
   for (const [flag, value, names] of given)
     if (value !== undefined && !names.includes(value))
@@ -43,32 +48,39 @@ export function checkAnswers({ database, appHost, databaseVariable }: Answers): 
 
 /** Before `init` writes a first plan, asks for what the flags and the repository's files leave open. */
 export async function askForStarter(flags: Answers, asking: Asking): Promise<Answers> {
-  const files = repositoryFiles(asking.cwd);
-  const first = detect(files, flags);
-  let answers = await askVariable(flags, first.migrations, asking);
-  const detected = answers === flags ? first : detect(files, answers);
-  answers = await askDatabase(answers, suggestedDatabase(detected), asking);
-  if (answers.database === none || !detected.migrations.some(isUsable)) return answers;
-  const host = suggestedHost(detected);
-  if (asking.prompt && host && !answers.appHost)
-    answers = { ...answers, appHost: await choose(asking.prompt, "Who hosts the app's previews?", hostChoices, host) };
+  const { cwd, prompt } = asking;
+  const files = repositoryFiles(cwd);
+  let answers = prompt ? await askAboutFiles(flags, files, { cwd, prompt }) : flags;
+  const { plan } = readPlan(starterPlan(detect(files, answers), answers).text, defaultPlanPath, registry);
+  if (!plan?.lines.some((line) => line.adapter === 'command' && runsIn(line, 'preview'))) return answers;
   answers = await askVisibility(answers, asking);
-  if (!asking.prompt || answers.production) return answers;
-  const { plan } = readPlan(starterPlan(detected, answers).text, defaultPlanPath, registry);
-  return plan ? { ...answers, production: await chooseParts(plan, undefined, asking.prompt) } : answers;
+  return !prompt || answers.production
+    ? answers
+    : { ...answers, production: await chooseParts(plan, undefined, prompt) };
 }
 
-export async function askVariable(
-  answers: Answers,
-  migrations: readonly Migration[],
-  { prompt }: Asking,
+/** In this order, because each answer decides what the next question is about. */
+async function askAboutFiles(
+  flags: Answers,
+  files: RepositoryFiles,
+  asking: Asking & { readonly prompt: Prompt },
 ): Promise<Answers> {
-  const unknown = migrations.find(lacksVariable);
-  if (!prompt || !unknown) return answers;
-  let name = await prompt(`Which variable gives ${plain(titleOf(unknown))} its connection string? [skip] `);
-  while (name !== '' && !variableName.test(name)) name = await prompt('Type a name such as DATABASE_URL. [skip] ');
-  return name === '' || name === 'skip' ? answers : { ...answers, databaseVariable: name };
+  const { cwd, prompt } = asking;
+  let answers = await settle(flags, (given) => detect(files, given).doubts, prompt);
+  answers = await askVariable(answers, detect(files, answers).migrations, asking);
+  const detected = detect(files, answers);
+  answers = await askDatabase(answers, suggestedDatabase(detected), asking);
+  const host = answers.appHost || answers.database === none ? undefined : suggestedHost(detected);
+  if (host) answers = { ...answers, appHost: await choose(prompt, "Who hosts the app's previews?", hostNames, host) };
+  const previews = previewEnvironments(repositoryRoot(cwd));
+  answers = await settle(answers, async (given) => (await stackLines(files, [], previews, given)).doubts, prompt);
+  const stacks = await stackLines(files, [], previews, answers);
+  return settle(answers, (given) => starterPlan(detected, given, stacks).hostDoubts, prompt);
 }
+
+/** One answer serves every tool. */
+export const askVariable = (answers: Answers, migrations: readonly Migration[], { prompt }: Asking): Promise<Answers> =>
+  settle(answers, () => migrations.filter(lacksVariable).slice(0, 1).map(migrationDoubt), prompt);
 
 export async function askDatabase(
   answers: Answers,
@@ -78,7 +90,7 @@ export async function askDatabase(
   if (!prompt || !suggested || answers.database) return answers;
   return {
     ...answers,
-    database: await choose(prompt, "Who creates each preview's database?", databaseChoices, suggested),
+    database: await choose(prompt, "Who creates each preview's database?", databaseNames, suggested),
   };
 }
 
@@ -92,13 +104,7 @@ export async function askVisibility(answers: Answers, { cwd, environment = {}, p
   return { ...answers, visibility: isPrivate ? 'private' : 'public' };
 }
 
-async function choose(
-  prompt: Prompt,
-  question: string,
-  choices: readonly Section[],
-  suggested: string,
-): Promise<string> {
-  const names = namesOf(choices);
+async function choose(prompt: Prompt, question: string, names: readonly string[], suggested: string): Promise<string> {
   const ask = async (text: string): Promise<string> =>
     (await prompt(`${text} (${names.join(', ')}) [${suggested}] `)).toLowerCase() || suggested;
   let answer = await ask(question);

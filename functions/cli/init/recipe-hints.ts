@@ -12,8 +12,6 @@ export interface RecipeHint {
 /** Clients whose names do not contain the provider's, and files that only one host reads. */
 const otherPackages: Readonly<Record<string, RegExp>> = { datadog: /^dd-trace$/, turso: /^@libsql\// };
 const files: Readonly<Record<string, readonly string[]>> = {
-  fly: ['fly.toml'],
-  heroku: ['heroku.yml'],
   railway: ['railway.json', 'railway.toml'],
   render: ['render.yaml'],
 };

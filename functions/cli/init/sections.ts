@@ -1,13 +1,14 @@
 /** Chooses the providers of a starter plan from what was detected and answered. */
 
 import { byPrecedence, setsDatabaseUrl } from './app-variables.ts';
-import { type Answers, type Detected, none, starters } from './detect.ts';
+import { type Detected, starters } from './detect.ts';
+import type { Answers } from './model/doubts.ts';
 import { isUsable, needsPostgres } from './migrations/find.ts';
 import { isHost } from './recipe-hints.ts';
 
 export type Section = (typeof starters)[number];
 
-export const examples = starters.filter(({ isExample }) => isExample);
+const examples = starters.filter(({ isExample }) => isExample);
 const exampleFirst = (sections: readonly Section[]): Section[] =>
   sections.toSorted((a, b) => Number(!a.isExample) - Number(!b.isExample));
 
@@ -24,12 +25,25 @@ export const suggestedDatabase = (detected: Detected): string | undefined =>
     ? databaseChoices[0]?.id
     : undefined;
 
-/** The host to suggest, if an app needs its database and none was detected. Only a JavaScript web app gets a guess. */
+function isHostedElsewhere(detected: Detected): boolean {
+  const { unsupported, cdkApps, deployments, procfiles, recipes, hasUnsettledHost } = detected;
+  const signs = [unsupported, cdkApps, deployments, procfiles, recipes.filter(isHost)];
+  return hasUnsettledHost || signs.some(({ length }) => length > 0);
+}
+
+/** The host to suggest, if an app needs its database and nothing points to a host. Only a JavaScript web app gets one. */
 export function suggestedHost(detected: Detected): string | undefined {
   if (!detected.migrations.some(needsPostgres) || foundIn(detected).some(({ host }) => host)) return undefined;
-  const isHostedElsewhere = detected.unsupported.length + detected.cdkApps.length > 0 || detected.recipes.some(isHost);
   const hasWebApp = detected.apps.some((app) => app.isWebApp && app.migrations.some(isUsable));
-  return hasWebApp && !isHostedElsewhere ? hostChoices[0]?.id : none;
+  return hasWebApp && !isHostedElsewhere(detected) ? hostChoices[0]?.id : undefined;
+}
+
+/** The examples for a plan without providers, except those that the files speak against. */
+export function exampleSections(detected: Detected): Section[] {
+  const refusals = detected.migrations.map(({ tool }) => tool.refusal);
+  if (refusals.some((refusal) => refusal === 'other-database' || refusal === 'other-driver')) return [];
+  const fitsHost = !isHostedElsewhere(detected) && !detected.hasOtherLanguage;
+  return inFileOrder(examples.filter(({ host }) => fitsHost || !host));
 }
 
 /** The providers, in the order of the plan file. An answer replaces the detected providers of its kind. */
@@ -39,11 +53,15 @@ export function chooseSections(detected: Detected, answers: Answers): Section[] 
     (one) => !(answers.database && setsDatabaseUrl(one)) && !(answers.appHost && one.host),
   );
   const chosen = starters.filter((one) => kept.includes(one) || one.id === database || one.id === appHost);
-  const lacksHost = !answers.appHost && chosen.some(({ needsHost }) => needsHost) && !chosen.some(({ host }) => host);
+  const lacksHost =
+    !answers.appHost &&
+    !isHostedElsewhere(detected) &&
+    chosen.some(({ needsHost }) => needsHost) &&
+    !chosen.some(({ host }) => host);
   return inFileOrder([...chosen, ...(lacksHost ? hostChoices.slice(0, 1) : [])]);
 }
 
-export function inFileOrder(sections: readonly Section[]): Section[] {
+function inFileOrder(sections: readonly Section[]): Section[] {
   const rank = ({ order = Number.MAX_SAFE_INTEGER }: Section): number => order;
   return sections.toSorted((a, b) => rank(a) - rank(b));
 }

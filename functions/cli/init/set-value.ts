@@ -5,7 +5,7 @@ import { isCollection, isMap, isNode, type Node, parseDocument, type YAMLMap } f
 import { orUndefined } from '../../../shared/errors/error.ts';
 import type { PlanValue } from '../../../shared/model/config/plan.ts';
 import type { Path } from '../../../shared/yaml/path.ts';
-import { flow, scalarText } from './line-text.ts';
+import { flow, scalarText } from './model/line-text.ts';
 
 const read = (text: string) => parseDocument(text, { logLevel: 'silent', merge: true });
 

@@ -12,11 +12,13 @@ import { noBackendNote } from '../../../shared/iac/terraform/cli/init/find-roots
 import { readTerramate } from '../../../shared/iac/terraform/cli/init/terramate.ts';
 import { readPlan } from '../../../shared/plan/read/read.ts';
 import { compareTexts } from '../../../shared/text/compare.ts';
-import { annotate, oneLine } from './line-notes.ts';
-import { flowText, type NewLine } from './line-text.ts';
+import { type Answers, type Doubt, settles } from './model/doubts.ts';
+import { annotate } from './line-notes.ts';
+import { flowText, type NewLine, oneLine } from './model/line-text.ts';
 import { packageManagerOf } from './repository/package-manager.ts';
 import { readProject } from './repository/project-folders.ts';
 import { type RepositoryFiles, repositoryFiles } from './repository/repository-files.ts';
+import { sampleFolderOf, withoutSamples } from './repository/sample-folders.ts';
 import { atlantisProjects } from './stacks/atlantis.ts';
 import { environmentsOf } from './stacks/environments.ts';
 import { lineIds } from './stacks/line-ids.ts';
@@ -29,6 +31,7 @@ export interface StackLines {
   /** The environments whose Terragrunt units are all known to use Terraform, not OpenTofu. */
   readonly onTerraform: readonly string[];
   readonly warnings: readonly Problem[];
+  readonly doubts: readonly Doubt[];
 }
 
 /**
@@ -43,10 +46,11 @@ export async function stackLines(
   files: RepositoryFiles,
   reserved: readonly string[],
   previews: readonly string[],
+  answers: Answers,
 ): Promise<StackLines> {
-  const found = await stacksIn(files);
+  const found = await stacksIn(files, answers);
   const { accepted, refusals } = usable(found.stacks);
-  const stacks = place(accepted, reserved, previews);
+  const { stacks, doubts } = place(accepted, reserved, previews, answers);
   const links = linkStacks(stacks);
   const written = stacks.map((stack) => {
     const own = links.get(stack.id);
@@ -58,12 +62,13 @@ export async function stackLines(
     lines: written.map(({ line }) => line),
     rows,
     onTerraform: onTerraform(stacks),
+    doubts: [...doubts, ...found.doubts],
     warnings: notes.map((note) => ({ code: 'INIT_INCOMPLETE', message: oneLine(note) })),
   };
 }
 
 /** A list of Atlantis projects is taken as complete: a root that is not on it may have been left out on purpose. */
-async function stacksIn(files: RepositoryFiles): Promise<FoundStacks> {
+async function stacksIn(files: RepositoryFiles, answers: Answers): Promise<FoundStacks & Pick<StackLines, 'doubts'>> {
   const found = await findStacks(files);
   const { stacks, notes, discovers } = atlantisProjects(files);
   const others = found.stacks.filter(
@@ -72,8 +77,15 @@ async function stacksIn(files: RepositoryFiles): Promise<FoundStacks> {
   const added = others.filter(({ adapter, params }) => adapter !== 'terraform' || discovers(params.path));
   const unlisted = others.filter((root) => !added.includes(root) && !root.notes.includes(noBackendNote));
   const paths = unlisted.map(({ params }) => params.path).join(', ');
+  const { kept, doubts } = withoutSamples(
+    files,
+    'stacks',
+    added.map(({ params }) => params.path),
+    answers,
+  );
   return {
-    stacks: [...stacks, ...added],
+    stacks: [...stacks, ...added.filter(({ params }) => kept.has(params.path))],
+    doubts,
     notes: [
       ...found.notes,
       ...notes,
@@ -127,19 +139,52 @@ function stateOf({ adapter, params }: FoundStack): string {
   return JSON.stringify(keys.map((key) => [key, params[key]]));
 }
 
-function place(stacks: readonly FoundStack[], reserved: readonly string[], previews: readonly string[]): PlacedStack[] {
+const subjectOf = (stack: FoundStack): string => `stack ${stateOf(stack)}`;
+
+function place(
+  found: readonly FoundStack[],
+  reserved: readonly string[],
+  previews: readonly string[],
+  { settled }: Answers,
+): { readonly stacks: PlacedStack[]; readonly doubts: Doubt[] } {
   const ids = lineIds(
-    stacks.map(({ name }) => name),
+    found.map(({ name }) => name),
     reserved,
   );
-  const environments = environmentsOf(stacks);
-  return stacks.map((stack, at) => {
-    const [id = '', environment = 'production'] = [ids[at], environments[at]];
+  const environments = environmentsOf(found, (stack) => settled?.get(subjectOf(stack)));
+  const stacks: PlacedStack[] = [];
+  const doubts: Doubt[] = [];
+  for (const [at, stack] of found.entries()) {
+    const [id = '', environment] = [ids[at], environments[at]];
+    if (environment === undefined) {
+      doubts.push(stackDoubt({ ...stack, id }, stack.doubt ?? 'its name does not settle its environment.', previews));
+      continue;
+    }
     // mutation-point: init.no-stack-in-preview
-    if (!previews.includes(environment)) return { ...stack, id, environment };
-    const note = `It is in production, because the policy lets pull requests apply ${environment}.`;
-    return { ...stack, id, environment: 'production', notes: [...stack.notes, note] };
-  });
+    if (!previews.includes(environment)) stacks.push({ ...stack, id, environment });
+    else doubts.push(stackDoubt({ ...stack, id }, `the policy lets pull requests apply ${environment}.`, previews));
+  }
+  return { stacks, doubts };
+}
+
+function stackDoubt(stack: Omit<PlacedStack, 'environment'>, why: string, previews: readonly string[]): Doubt {
+  const { name, params } = stack;
+  const shown = String(params['values_files'] ?? (name.startsWith(params.path) ? name : `${name} in ${params.path}`));
+  const isLasting = (typed: string): boolean => typed !== 'preview' && !previews.includes(typed);
+  return {
+    saw: `No line was written for ${shown}: ${why}`,
+    remedy:
+      'To release it, copy its line from the plan\'s last comment to `changes`, and name an environment that has `stacks` in the policy. For previews, give it a workspace, stack or namespace with `${ctx.slug}`.',
+    line: flowText(lineOf({ ...stack, environment: 'NAME' }, undefined)),
+    question: {
+      text: `Which environment is ${shown} released to, after a merge?`,
+      accepts: {
+        test: (typed) => /^[a-z][a-z0-9]{0,30}$/.test(typed) && isLasting(typed),
+        retry: 'Type a name such as staging, of an environment that pull requests do not apply.',
+      },
+      answer: settles(subjectOf(stack)),
+    },
+  };
 }
 
 function onTerraform(stacks: readonly PlacedStack[]): string[] {
@@ -151,8 +196,9 @@ function onTerraform(stacks: readonly PlacedStack[]): string[] {
 
 /** For a plan file that exists: a warning about the stacks that it has no line for. */
 export async function stacksWithoutLines(cwd: string, paths: readonly unknown[]): Promise<Problem[]> {
-  const { stacks } = await findStacks(repositoryFiles(cwd));
-  const missing = new Set(stacks.map(({ params }) => params.path).filter((path) => !paths.includes(path)));
+  const files = repositoryFiles(cwd);
+  const found = (await findStacks(files)).stacks.map(({ params }) => params.path);
+  const missing = new Set(found.filter((path) => !paths.includes(path) && !sampleFolderOf(files, path)));
   if (missing.size === 0) return [];
   const step: Step = {
     verb: 'init',

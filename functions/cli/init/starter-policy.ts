@@ -5,8 +5,8 @@ import { defaultPlanPath, type PlanLine } from '../../../shared/model/config/pla
 import type { Policy } from '../../../shared/model/config/policy.ts';
 import { misspelledPolicyPath, policyPath } from '../../../shared/policy/policy.ts';
 import { readPolicyFile } from '../checkout/project/policy-file.ts';
-import type { Answers } from './detect.ts';
-import { scalarText } from './line-text.ts';
+import type { Answers } from './model/doubts.ts';
+import { scalarText } from './model/line-text.ts';
 import type { StackLines } from './stack-lines.ts';
 import { inReleaseOrder } from './stacks/environments.ts';
 

@@ -291,9 +291,9 @@ describe('the policy', () => {
 });
 
 test('names the recipes for the services that the project uses', async () => {
-  const { said } = await init({ 'package.json': manifest('stripe @libsql/client render-props'), 'fly.toml': '' });
+  const { said } = await init({ 'package.json': manifest('stripe @libsql/client render-props'), 'railway.toml': '' });
   expect(said).toContain('Stripe: package.json: stripe. For lines to add, run `lockkeeper tools recipes stripe`.');
-  expect([...said.matchAll(/recipes (\w+)/g)].map(([, name]) => name)).toEqual(['fly', 'stripe', 'turso']);
+  expect([...said.matchAll(/recipes (\w+)/g)].map(([, name]) => name)).toEqual(['railway', 'stripe', 'turso']);
 });
 
 test('libraries and tools that depend on a framework are not apps', async () => {

@@ -1,3 +1,4 @@
+import type { Params } from '../../model/config/plan.ts';
 import type { Op } from '../../model/op/op.ts';
 
 /** How the `init` command detects a provider, and what that adds to the starter plan. */
@@ -12,6 +13,13 @@ export interface Starter {
   readonly tooling?: RegExp;
   /** Returns a product's name if the project uses one of the provider's that no op supports. */
   unsupported?(project: ProjectFiles): string | undefined;
+  /** Set if its packages and files serve several products. Only the one that its lines are for gets any. */
+  readonly product?: {
+    readonly name: string;
+    isShown(project: ProjectFiles): boolean;
+    /** How to get its lines, as the end of a sentence. */
+    readonly remedy: string;
+  };
   /** Values for `settings`, from the files of the provider's CLI. */
   ids?(project: ProjectFiles): Readonly<Record<string, unknown>>;
   /** Part of the plan if no provider is detected. */
@@ -22,7 +30,11 @@ export interface Starter {
    */
   readonly host?: {
     readonly appKey: string;
+    /** The start of its lines' ids. Default: `env`. */
+    readonly lineName?: string;
     readonly stableUrl?: string;
+    /** What its `env` line has besides `values`, when that is appended to an existing plan. */
+    readonly params?: Params;
     readonly promotion?: { readonly op: Op; readonly note: string };
   };
   /** Set if its line creates a PostgreSQL database. */
@@ -101,6 +113,8 @@ export type ProgramCall = {
 /** Why no line may run a migration tool. */
 export type Refusal =
   | 'other-database'
+  | 'unknown-database'
+  | 'other-driver'
   | 'fixed-connection'
   | 'no-variable'
   | 'unknown-connection'

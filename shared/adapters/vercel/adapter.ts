@@ -56,6 +56,7 @@ export const vercel: Adapter = {
     host: {
       appKey: 'project',
       stableUrl: 'branch_url',
+      params: { sensitive: true },
       promotion: {
         op: promote,
         note: 'Before you merge, turn off "Auto-assign Custom Production Domains" in each Vercel project’s settings for production. Otherwise Vercel puts the merge live without waiting.',

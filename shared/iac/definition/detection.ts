@@ -58,6 +58,10 @@ export interface FoundStack {
   readonly dependencies: readonly Dependency[];
   /** It runs after the stacks of lower groups. */
   readonly group?: number;
+  /** Equal for stacks that declare the same things, as the environments of one system do. */
+  readonly outline?: string;
+  /** Why it may be no stack of its own, as the end of a sentence. */
+  readonly doubt?: string;
   /** For a wrapper: the engine that it is known to run. */
   readonly engine?: string | undefined;
   /** Things that the user must check or add. Stacks with the same note share one warning. */
@@ -98,7 +102,7 @@ export interface PlacedStack extends FoundStack {
   readonly environment: string;
 }
 
-/** Matches the folders whose stacks are not released. */
+/** Matches the folders whose stacks are probably not released, and so must not affect the others. */
 export const samples = /(?:^|\/)(?:examples?|fixtures?|testdata|tests)(?:\/|$)/;
 
 export const isBelow = (path: string, folder: string): boolean => folder === '.' || `${path}/`.startsWith(`${folder}/`);

@@ -18,6 +18,11 @@ const spellings = [
 ].map((row) => row.split(' '));
 export const environmentOf = new Map(spellings.flatMap((words) => words.map((word) => [word, words[0] ?? word])));
 
+/** Words for a pull request's or a laptop's copy. */
+export const temporaryWords: ReadonlySet<string> = new Set(
+  'preview previews pr review ephemeral local minikube kind k3d'.split(' '),
+);
+
 export const wordsOf = (name: string): string[] =>
   name
     .replace(/([a-z])([A-Z])/g, '$1-$2')

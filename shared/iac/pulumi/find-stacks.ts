@@ -18,11 +18,15 @@ const placeholder = /\$?\{[^{}]*\}|%[sv]/;
 
 const isProject = (names: readonly string[]): boolean => names.some((name) => projectFile.test(name));
 
-export const detection: Detection = { isProject, find: (files) => ({ stacks: pulumiStacks(files), notes: [] }) };
+export const detection: Detection = {
+  isProject,
+  find: (files) => ({ stacks: pulumiStacks(files, () => true), notes: [] }),
+};
 
 /** A stack without a settings file is taken to read what the project's first one does. */
 export const findLinks: LinkFinder = (files) => {
-  const projects = Map.groupBy(pulumiStacks(files), ({ params }) => params.path);
+  const isReleased = (path: string): boolean => !samples.test(posix.relative(files.start, path));
+  const projects = Map.groupBy(pulumiStacks(files, isReleased), ({ params }) => params.path);
   return ({ root }) => {
     const [stacks = [], stack] = [projects.get(root.path), posix.basename(root.stack ?? '')];
     const { keys = [], dependencies = [] } = stacks.find(({ params }) => params['stack'] === stack) ?? stacks[0] ?? {};
@@ -35,10 +39,8 @@ function settingOf({ folders, read }: CommittedFiles, path: string, key: string)
   return new RegExp(`(?:^${key}|"${key}")\\s*:\\s*["']?([^\\s"',]+)`, 'm').exec(text)?.[1];
 }
 
-function pulumiStacks(files: CommittedFiles): FoundStack[] {
-  const projects = [...files.folders].flatMap(([path, names]) =>
-    isProject(names) && !samples.test(posix.relative(files.start, path)) ? [path] : [],
-  );
+function pulumiStacks(files: CommittedFiles, includes: (path: string) => boolean): FoundStack[] {
+  const projects = [...files.folders].flatMap(([path, names]) => (isProject(names) && includes(path) ? [path] : []));
   const names = new Map(projects.map((path) => [path, settingOf(files, path, 'name') ?? '']));
   const programs = Map.groupBy(projects.length === 0 ? [] : programFiles(files), (file) =>
     foldersUp(posix.dirname(file)).find((folder) => names.has(folder)),

@@ -209,7 +209,7 @@ describe('init without a plan file', () => {
     ],
     [
       'wrangler.jsonc',
-      '// Pages\n{ "$schema": "https://a.example/s", "name": "shop", "bindings": [{ "name": "other" }], /* "name": "old" */ }',
+      '// Pages\n{ "$schema": "https://a.example/s", "name": "shop", "pages_build_output_dir": "dist", "bindings": [{ "name": "other" }], /* "name": "old" */ }',
     ],
   ])('reads the Pages project from %s', async (file, text) => {
     write(file, text);

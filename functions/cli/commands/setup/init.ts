@@ -3,8 +3,11 @@ import { resolve } from 'node:path';
 import { registry } from '../../../../shared/adapters/registry.ts';
 import { commandOf } from '../../../../shared/advice/command.ts';
 import { problemSentences, say, spellProblem } from '../../../../shared/advice/sentences.ts';
-import { type Problem, usageError } from '../../../../shared/errors/error.ts';
+import { orUndefined, type Problem, usageError } from '../../../../shared/errors/error.ts';
 import type { LineReport, RunReport } from '../../../../shared/model/run/report.ts';
+import { readPlan } from '../../../../shared/plan/read/read.ts';
+import { policyPath } from '../../../../shared/policy/policy.ts';
+import { readPolicy } from '../../../../shared/policy/read/read.ts';
 import { plain } from '../../../../shared/render/text/escape.ts';
 import { count } from '../../../../shared/render/text/labels.ts';
 import { readerOf } from '../../../queries/reader.ts';
@@ -15,6 +18,7 @@ import { uncommittableWarnings } from '../../checkout/project/ignored-files.ts';
 import { type PlanFile, readPlanFile } from '../../checkout/project/plan-file.ts';
 import { readPolicyFile } from '../../checkout/project/policy-file.ts';
 import { repositoryRoot } from '../../checkout/project/project-folder.ts';
+import { mergedRecipes } from '../../checkout/project/recipe-files.ts';
 import {
   type Adoption,
   buildAdoptionLines,
@@ -23,11 +27,14 @@ import {
   type UnmanagedResource,
 } from '../../init/adoptable.ts';
 import { addIgnore, createPlanFile, missingIgnore } from '../../init/create-files.ts';
-import { type AnswerName, none } from '../../init/detect.ts';
+import { none } from '../../init/detect.ts';
+import type { AnswerName } from '../../init/model/doubts.ts';
 import { draftOf, withLines } from '../../init/draft.ts';
-import { extendFiles, replacePlan } from '../../init/extend-files.ts';
+import { editRows, extendFiles, policyWriteOf, replacePlan, writePolicy } from '../../init/extend-files.ts';
 import { type Asking, askForStarter, checkAnswers } from '../../init/questions.ts';
 import { stacksWithoutLines } from '../../init/stack-lines.ts';
+import { type Flags, type Outcome, unusedFlagWarnings } from '../../init/unused-flags.ts';
+import { visibilityEdit } from '../../init/visibility.ts';
 import type { Context, FrontEndContext } from '../../model/context.ts';
 import type { Input } from '../../model/input.ts';
 import { findingsText } from '../../output/problem-text.ts';
@@ -36,7 +43,7 @@ import { ofRelease } from '../../selectors/declarations.ts';
 import type { CommandHandler } from '../command.ts';
 import { runCommand } from '../release/run.ts';
 
-type InitInput = Input<never, 'adopt' | 'dryRun' | 'ci' | 'ciSource' | AnswerName>;
+type InitInput = Input<never, 'adopt' | 'dryRun' | 'ci' | 'ciSource' | AnswerName> & Flags;
 type InitContext = Asking & Partial<Pick<Context, 'reporter'>>;
 type RunPlan = () => Promise<CommandResult>;
 
@@ -63,12 +70,19 @@ const adoptedComment = `Existing resources, adopted by \`${commandOf({ verb: 'in
 export async function initialize(input: InitInput, context: InitContext, runPlan: RunPlan): Promise<CommandResult> {
   const { cwd } = context;
   const ignore = missingIgnore(cwd, input.stateDir);
-  const before = { isStarter: writesStarter(input, cwd), hasPolicy: readPolicyFile(cwd) !== undefined };
-  checkFlags(input, before.isStarter);
-  const written = await writeFiles(input, context, runPlan);
+  const isNewPlan = writesStarter(input, cwd);
+  checkFlags(input, isNewPlan);
+  let hasPlanned = false;
+  const planned: RunPlan = () => {
+    hasPlanned = true;
+    return runPlan();
+  };
+  const written = withVisibility(await writeFiles(input, context, planned), input, cwd);
   const files = written.document as Written;
   const result = withWarnings(written, [
-    ...unusedFlagWarnings(input, before, files),
+    ...unusedFlagWarnings(input, { ...filesAfter(files, input, cwd), isNewPlan, hasPlanned }).map((warning) =>
+      spellProblem(warning, readerOf(input)),
+    ),
     ...ignoredFileWarnings(files, cwd),
   ]);
   if (ignore !== undefined && !input.dryRun) addIgnore(cwd, ignore);
@@ -83,9 +97,42 @@ interface Written {
   readonly path?: string;
   readonly policy?: string;
   readonly schema?: string;
-  readonly added?: readonly { readonly adapter: string }[];
-  readonly ci?: { readonly files: readonly { readonly path: string }[] };
+  readonly edits?: readonly string[];
+  /** With `--dry-run`: a new plan or the appended lines, an extended plan, and the policy. */
+  readonly text?: string;
+  readonly planText?: string;
+  readonly policyText?: string;
+  readonly ci?: { readonly files: readonly { readonly path: string; readonly action: string }[] };
   readonly warnings?: readonly Problem[];
+}
+
+function filesAfter(files: Written, { plan: path }: InitInput, cwd: string): Omit<Outcome, 'isNewPlan' | 'hasPlanned'> {
+  const planText = files.planText ?? (existsSync(resolve(cwd, path)) ? undefined : files.text);
+  const read = () => (planText ? readPlan(planText, path, registry, mergedRecipes(cwd)) : readPlanFile(cwd, path));
+  return {
+    plan: orUndefined(read)?.plan,
+    policy: (files.policyText ? readPolicy(files.policyText, policyPath) : readPolicyFile(cwd))?.policy,
+    keptWorkflow: files.ci?.files.find(({ action }) => action === 'kept')?.path,
+  };
+}
+
+/** Comes last, so that a command that fails leaves the policy alone. */
+function withVisibility(result: CommandResult, { visibility, dryRun = false }: InitInput, cwd: string): CommandResult {
+  const { edits = [], policyText } = result.document as Written;
+  const draft = result.exit === 0 ? visibilityEdit(cwd, visibility, policyText) : undefined;
+  const policy = draft && policyWriteOf(cwd, draft);
+  if (!draft || !policy) return result;
+  if (!dryRun) writePolicy(cwd, policy);
+  const changed = {
+    policy: policy.path,
+    edits: [...edits, ...draft.edits],
+    ...(dryRun && { policyText: policy.text }),
+  };
+  return {
+    ...result,
+    document: { ...result.document, ...changed },
+    text: (screen) => `${result.text(screen)}${editRows(draft.edits, dryRun, screen).join('\n')}\n`,
+  };
 }
 
 function ignoredFileWarnings({ path, policy, schema, ci }: Written, cwd: string): Problem[] {
@@ -114,6 +161,7 @@ async function writeFiles(flags: InitInput, context: InitContext, runPlan: RunPl
   const file = readPlanFile(cwd, input.plan);
   const offer = input.adopt?.length ? { warnings: [] } : await extendFiles(input, file, context);
   if ('result' in offer) return offer.result;
+  if (!input.adopt?.length && visibilityEdit(cwd, input.visibility)) return unchangedPlan(input, offer.warnings);
   // Adoption needs the providers' tokens. Its failure must not hide the offer.
   const sayOffer = (): void => {
     for (const warning of offer.warnings) context.reporter?.note(problemSentences(warning, readerOf(input)));
@@ -126,6 +174,12 @@ async function writeFiles(flags: InitInput, context: InitContext, runPlan: RunPl
   if (result === seen) sayOffer();
   return result;
 }
+
+const unchangedPlan = ({ plan, dryRun }: InitInput, warnings: readonly Problem[]): CommandResult => ({
+  exit: 0,
+  document: { created: false, path: plan, detected: null, added: [], warnings, ...(dryRun && { dryRun, text: '' }) },
+  text: (screen) => findingsText(warnings, screen),
+});
 
 const writesStarter = ({ plan, adopt, ci }: InitInput, cwd: string): boolean =>
   !existsSync(resolve(cwd, plan)) && !adopt?.length && !(ci && hasOtherPlan(cwd));
@@ -144,30 +198,6 @@ function checkFlags(input: InitInput, isStarter: boolean): void {
       '--production cannot be combined with --adopt, or with --ci once there is a plan.',
       'Run them one after the other, --production first.',
     );
-}
-
-/** Earlier releases accept these flags anywhere, so one without an effect is a warning. */
-function unusedFlagWarnings(
-  input: InitInput,
-  before: { isStarter: boolean; hasPolicy: boolean },
-  after: Written,
-): Problem[] {
-  const usedAnswers =
-    before.isStarter || input.addMigrations || after.added?.some(({ adapter }) => adapter === 'command');
-  const hasPlan = 'the plan exists already';
-  const unused = [
-    ['--app-host', input.appHost && !before.isStarter, hasPlan],
-    ['--database', input.database && input.database !== none && !usedAnswers, `${hasPlan}, and gets no migration`],
-    ['--database-variable', input.databaseVariable && !usedAnswers, `${hasPlan}, and gets no migration`],
-    [
-      '--visibility',
-      input.visibility && (before.hasPolicy || !after.policy),
-      'it only sets `commands.failure_output` in a new policy',
-    ],
-  ] as const;
-  return unused.flatMap(([flag, isUnused, why]) =>
-    isUnused ? [{ code: 'INIT_INCOMPLETE', message: `${flag} had no effect, because ${why}.` }] : [],
-  );
 }
 
 async function adopt(

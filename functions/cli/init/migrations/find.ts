@@ -1,7 +1,8 @@
 import type { MigrationTool, Starter } from '../../../../shared/adapters/definition/starter.ts';
+import { type Doubt, doubtText } from '../model/doubts.ts';
 import { type Commands, commandsOf } from '../repository/package-manager.ts';
 import { type Project, scriptsOf } from '../repository/project-folders.ts';
-import { evidenceOf, type FoundTool, leftOutNotes } from './left-out.ts';
+import { evidenceOf, type FoundTool, leftOut } from './left-out.ts';
 import { callsOtherPackage, stepsOf } from './source/script-steps.ts';
 import { detectors } from './tools/detectors.ts';
 import { hasPostgresDriver, migrationScript } from './tools/script.ts';
@@ -49,7 +50,7 @@ export function findMigrations(
   });
   const distinct = [...Map.groupBy(found, evidenceOf).values()].flatMap((same) => same.slice(0, 1));
   const chosen = distinct.filter((one) => isTool(one) || standsAlone(one, found, project));
-  const notes = leftOutNotes(project, chosen, byFolder.flat().filter(isTool));
+  const notes = leftOut(project, chosen, byFolder.flat().filter(isTool)).map(doubtText);
   return chosen.map((one) => ({
     ...one,
     ...(one === chosen.find(isUsable) && { tool: { ...one.tool, notes: [...(one.tool.notes ?? []), ...notes] } }),
@@ -58,8 +59,8 @@ export function findMigrations(
 }
 
 /** Names the migrations of a project that has no known tool or script. */
-export const undetectedNotes = (project: Project, found: readonly Migration[]): string[] =>
-  found.length === 0 ? leftOutNotes(project, [], []) : [];
+export const undetectedDoubts = (project: Project, found: readonly Migration[]): Doubt[] =>
+  found.length === 0 ? leftOut(project, [], []) : [];
 
 const isTool = ({ tool }: FoundTool): boolean => tool.run.by !== 'script';
 

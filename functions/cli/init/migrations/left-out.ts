@@ -1,6 +1,7 @@
 /** Finds signs of migrations that no line runs, so that a line's success does not hide them. */
 import { posix } from 'node:path';
 import type { MigrationTool } from '../../../../shared/adapters/definition/starter.ts';
+import type { Doubt } from '../model/doubts.ts';
 import { isOwnFile, type Project, type ProjectFolder, scriptsOf } from '../repository/project-folders.ts';
 import { migrationFoldersIn } from './source/migration-folders.ts';
 import { callsOtherPackage, stepsOf } from './source/script-steps.ts';
@@ -22,7 +23,7 @@ const maxNamed = 12;
  * @param chosen the tools that get a line, or a reason why not.
  * @param all those and the ones that were passed over.
  */
-export function leftOutNotes({ folders }: Project, chosen: readonly FoundTool[], all: readonly FoundTool[]): string[] {
+export function leftOut({ folders }: Project, chosen: readonly FoundTool[], all: readonly FoundTool[]): Doubt[] {
   const [top] = folders;
   const files = top.files().filter((path) => !/\b(test|spec|e2e|generated|example)\b/.test(path));
   const names = [
@@ -36,7 +37,11 @@ export function leftOutNotes({ folders }: Project, chosen: readonly FoundTool[],
   if (names.length === 0) return [];
   const more = names.length > maxNamed ? ` and ${names.length - maxNamed} more` : '';
   return [
-    `The plan leaves out ${names.slice(0, maxNamed).join(', ')}${more}. If previews need migrations from there, add a command line, or name their folder in the \`migrations\` of a line that already runs them.`,
+    {
+      saw: `The plan leaves out ${names.slice(0, maxNamed).join(', ')}${more}.`,
+      remedy:
+        'If previews need migrations from there, add a command line, or name their folder in the `migrations` of a line that already runs them.',
+    },
   ];
 }
 

@@ -41,12 +41,10 @@ test('a script without evidence gets a line only if the user names its variable 
   }
 });
 
-test('DATABASE_URL in a .env file is enough for a script that shows no connection, with a note', async () => {
+test('DATABASE_URL in a .env file does not show how a script connects', async () => {
   const files = { '.env.example': 'DATABASE_URL=\n', 'fixed.js': "open('postgres://localhost/shop')" };
-  const { each, text } = await init({ ...app('tool up'), ...files });
-  expect(each('env')).toMatchObject({ migrate: { DATABASE_URL: { from: 'db.direct_connection_string' } } });
-  expect(text).toContain('Check that before you apply');
   const others = [
+    'tool up',
     'env-cmd tool up',
     'tool --host db up',
     'DATABASE_URL=$LIVE tool up',

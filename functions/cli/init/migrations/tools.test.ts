@@ -401,7 +401,7 @@ test.each<[string, Files]>([
     drizzle('{ url: env.DB_URL }', '({ DB_URL: z.url(), SALT: z.string(), AGE: z\n.int().optional() })'),
   ],
   ['needs TLS', knex("{ client: 'pg', connection: { host: env.DB_HOST, password: env.DB_PASSWORD, ssl: false } }")],
-  ['No line passes', { ...knexApp, ...node('knex pg next', { dev: 'next dev' }), 'fly.toml': '' }],
+  ['No line passes', { ...knexApp, ...node('knex pg next', { dev: 'next dev' }), 'railway.toml': '' }],
 ])('what would not work as written is reported with "%s"', async (note, files) => {
   expect((await init(files)).text).toContain(note);
 });

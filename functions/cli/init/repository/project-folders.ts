@@ -4,6 +4,8 @@ import type { ProjectFiles } from '../../../../shared/adapters/definition/starte
 import { orUndefined } from '../../../../shared/errors/error.ts';
 import { foldersUp } from '../../../../shared/iac/checkout/tree.ts';
 import { isPlainMap, tryParseObject } from '../../../../shared/json/json-value.ts';
+import type { Answers, Doubt } from '../model/doubts.ts';
+import { sampleFolderOf, withoutSamples } from './sample-folders.ts';
 import { dotenvNames, isDotenvFile } from './dotenv-names.ts';
 import type { RepositoryFiles } from './repository-files.ts';
 
@@ -29,6 +31,8 @@ export interface Project {
   readonly folders: readonly [ProjectFolder, ...ProjectFolder[]];
   /** Any folder of the repository. */
   open(path: string): ProjectFolder;
+  /** About the packages that may be samples. */
+  readonly doubts: readonly Doubt[];
   /** The JSON files that could not be parsed so far. */
   notes(): string[];
 }
@@ -37,11 +41,10 @@ const maxDepth = 3;
 /** A folder with one of these files is a package. */
 const packageFile =
   /^(package\.json|cdk\.json|manage\.py|alembic\.ini|pyproject\.toml|requirements\.txt|Pipfile|Gemfile|go\.mod)$/;
-/** Folders whose packages are not released. */
-const unreleased =
-  /^(\..*|examples?|samples?|templates?|(__)?(fixtures|tests?)(__)?|e2e|testdata|vendor|venv|site-packages|cdk\.out|dist|build)$/;
+/** Folders of tests, dependencies and build output. */
+const unreleased = /^(\..*|(__)?(fixtures|tests?)(__)?|e2e|testdata|vendor|venv|site-packages|cdk\.out|dist|build)$/;
 
-export function readProject(files: RepositoryFiles): Project {
+export function readProject(files: RepositoryFiles, answers: Answers = {}): Project {
   const notes = new Set<string>();
   function open(path: string): ProjectFolder {
     const shown = (file: string): string => posix.join(posix.relative(files.start, path), file);
@@ -79,7 +82,10 @@ export function readProject(files: RepositoryFiles): Project {
     const isPackage = path !== files.start && names.some((name) => packageFile.test(name));
     return isPackage && parts.length <= maxDepth && !parts.some((part) => unreleased.test(part));
   });
-  return { folders: [open(files.start), ...below.map(([path]) => open(path))], open, notes: () => [...notes] };
+  const paths = below.map(([path]) => path);
+  const { kept, doubts } = withoutSamples(files, 'packages', paths, answers);
+  const folders = paths.filter((path) => kept.has(path)).map(open);
+  return { folders: [open(files.start), ...folders], open, doubts, notes: () => [...notes] };
 }
 
 function filesBelow({ folders }: RepositoryFiles, top: string): string[] {
@@ -88,7 +94,7 @@ function filesBelow({ folders }: RepositoryFiles, top: string): string[] {
     if (path === top) return names;
     const below = path.slice(prefix.length);
     const isReleased = path.startsWith(prefix) && !below.split('/').some((part) => unreleased.test(part));
-    return isReleased ? names.map((name) => `${below}/${name}`) : [];
+    return isReleased && !sampleFolderOf({ start: '.' }, below) ? names.map((name) => `${below}/${name}`) : [];
   });
 }
 

@@ -63,7 +63,7 @@ describe('init finds', () => {
       'k8s-staging': { path: 'k8s/overlays/staging', namespace: 'stage', kubeconfig: kubeconfig('STAGING') },
     });
     expect(each('op')).toEqual({ 'k8s-prod': 'manifests', 'k8s-staging': 'manifests' });
-    expect(warnings.join()).toMatch(/k8s\/overlays\/local.*k8s-staging: It has a remote base/);
+    expect(warnings.join()).toMatch(/k8s-staging: It has a remote base.*No line .* k8s\/overlays\/local/);
   });
 
   it('several kustomizations in one namespace, and one of two charts with the same name', async () => {

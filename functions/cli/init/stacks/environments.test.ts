@@ -10,21 +10,19 @@ const roots = (...paths: string[]): Record<string, string> =>
 
 describe('the environment of a stack', () => {
   // A workspace follows `#`.
-  it.each<Record<string, string>>([
-    { product: 'production', devices: 'production', backstage: 'production', 'dev-portal': 'production' },
-    {
-      'ci/runners': 'production',
-      'datadog/integration': 'production',
-      'ecs/demo': 'production',
-      'load-test': 'production',
-    },
+  it.each<Record<string, string | undefined>>([
+    { product: 'production', devices: 'production', backstage: 'production', 'dev-portal': undefined },
+    { 'ci/runners': undefined, 'datadog/integration': undefined, 'ecs/demo': undefined, 'load-test': undefined },
+    { 'envs/prod': 'production', 'envs/blue': undefined, 'envs/global': 'production', dns: 'production' },
+    { 'prod/app': 'production', 'alice/app': undefined, 'bootstrap/state': 'production', 'prod/preview': undefined },
+    { 'app#staging': 'staging', 'app#alice': undefined, 'app#default': 'production', 'cdn#eu': 'production' },
     {
       'non-prod/eu/qa/db': 'qa',
       'non-prod/eu/dns': 'nonprod',
       'prod/dev-tools': 'production',
       'pre_prod/db': 'preprod',
     },
-    { 'envs/test': 'test', 'envs/PRD': 'production', 'envs/dev2': 'dev', 'envs/preview': 'production' },
+    { 'envs/test': 'test', 'envs/PRD': 'production', 'envs/dev2': 'dev', 'envs/preview': undefined },
     { 'dev-eu-west-1': 'dev', 'prod-eu-west-1': 'production', 'db-staging': 'staging', 'stg/cdn': 'staging' },
     { 'app#CI': 'ci', 'app#shop-staging.Production': 'production', 'prod/app#eu-qa': 'qa', 'dev/app#blue': 'dev' },
   ])('follows its names: %j', (expected) => {
@@ -67,7 +65,7 @@ describe('the policy that init writes', () => {
     const before =
       'version: 1\nevents: { pull_request: [dev], push: [qa] }\nenvironments: { dev: {}, qa: { stacks: {} } }\n';
     const { policy, each, text } = await init({ 'lockkeeper.yaml': before, ...roots('dev', 'qa') });
-    expect([policy, each('environments')]).toEqual([before, { dev: ['production'], qa: ['qa'] }]);
+    expect([policy, each('environments')]).toEqual([before, { qa: ['qa'] }]);
     expect(text).toContain(
       'add `protected: true` under `environments.qa`, or a push applies its stacks without approval',
     );

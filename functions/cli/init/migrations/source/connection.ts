@@ -59,14 +59,20 @@ function byDatabase(names: readonly string[]): string[][] {
   return [groups.get('') ?? [], ...groups.values()];
 }
 
+/** Names cannot tell which of several prefixes is the main database's. */
+function mainOf([unprefixed, ...prefixed]: readonly (ExpectedVariables | undefined)[]): ExpectedVariables {
+  const [only = {}, other] = prefixed.filter((variables) => variables !== undefined);
+  return unprefixed ?? (other ? {} : only);
+}
+
 /** Empty unless the parts make a login: a preview's host with another database's password would only break the app. */
 export function partsAmong(names: readonly string[], known: ExpectedVariables = {}): ExpectedVariables {
   const entriesOf = (name: string): [string, Expected][] =>
     endings.filter(([ending]) => ending.test(name)).map(([, expected]) => [name, expected]);
-  return (
+  return mainOf(
     byDatabase(names)
       .map((group) => ({ ...Object.fromEntries(group.flatMap(entriesOf)), ...known }))
-      .find(isLogin) ?? {}
+      .map((variables) => (isLogin(variables) ? variables : undefined)),
   );
 }
 
@@ -77,9 +83,11 @@ function isLogin(variables: ExpectedVariables): boolean {
 
 /** The variables of the main database, among names from anywhere in an application. */
 export const databaseVariables = (names: readonly string[]): ExpectedVariables =>
-  byDatabase(names)
-    .map((group) => ({ ...urlsAmong(group), ...partsAmong(group) }))
-    .find((variables) => Object.keys(variables).length > 0) ?? {};
+  mainOf(
+    byDatabase(names)
+      .map((group) => ({ ...urlsAmong(group), ...partsAmong(group) }))
+      .map((variables) => (Object.keys(variables).length > 0 ? variables : undefined)),
+  );
 
 /** The variables that these expressions of `code` build a connection from. */
 export function connectionVariables(code: string, expressions: readonly string[]): ExpectedVariables {
@@ -148,6 +156,10 @@ export function uncheckedRefusal(source: string, variables: ExpectedVariables): 
   const isOpen = namedServers(source).length > 0 || variablesIn(source).some((name) => !(name in variables));
   return connectionRefusal(source, variables) ?? (isOpen ? 'unknown-connection' : undefined);
 }
+
+/** For a tool that nothing shows to use PostgreSQL. Only another database's name is evidence of the opposite. */
+export const databaseRefusalIn = (source: string): MigrationTool['refusal'] =>
+  /sqlite|mysql|mariadb|mssql|sqlserver|oracle|clickhouse/i.test(source) ? 'other-database' : 'unknown-database';
 
 export const dialectRefusal = (dialect: string | undefined): MigrationTool['refusal'] =>
   dialect === undefined || /^(postgres(ql)?|pg(native)?|postgis)$/.test(dialect) ? undefined : 'other-database';

@@ -1,12 +1,12 @@
 /** Looks for evidence that a script connects through variables. */
 import type { MigrationTool } from '../../../../../shared/adapters/definition/starter.ts';
-import { type ProjectFolder, variablesOf } from '../../repository/project-folders.ts';
+import type { ProjectFolder } from '../../repository/project-folders.ts';
 import { connectionRefusal, connectionVariables, uncheckedRefusal, url, urlsAmong, withNodeTls } from './connection.ts';
 import { dotenvRefusal } from './dotenv-override.ts';
 import { expressionsAfter, textOf, valuesOf, withDefinitions } from './expressions.ts';
 import { configFiles, firstFile, optionsIn, pathsIn, withImports } from './javascript.ts';
 
-type Connection = Pick<MigrationTool, 'variables' | 'refusal' | 'notes'>;
+type Connection = Pick<MigrationTool, 'variables' | 'refusal'>;
 type Reader = (folder: ProjectFolder, step: string) => Connection;
 
 const unknown: Connection = { variables: {}, refusal: 'unknown-connection' };
@@ -27,6 +27,13 @@ const readers: readonly (readonly [RegExp, Reader])[] = [
     /^dbmate (?!(.* )?(-u|--url|--env-file))/,
     (_, step) => throughUrl(optionsIn(step, '--env|-e')[0] ?? 'DATABASE_URL'),
   ],
+  [
+    /^graphile-migrate migrate$/,
+    ({ read, hasFile }) =>
+      /^\s*"connectionString"/m.test(read('.gmrc') ?? '') || ['.gmrc.js', '.gmrc.cjs'].some(hasFile)
+        ? unknown
+        : throughUrl('DATABASE_URL'),
+  ],
   [/^sequelize(-cli)? (?!.*--(url|options-path))/, ofSequelize],
   [/^(node|tsx|ts-node|bun|typeorm)\b/, ofSourceFiles],
 ];
@@ -34,8 +41,8 @@ const readers: readonly (readonly [RegExp, Reader])[] = [
 export function scriptConnection(folder: ProjectFolder, steps: readonly string[]): Connection {
   const connection = together(
     steps.map((step) => {
-      const read = readers.find(([command]) => command.test(step.replace(launcher, '')))?.[1] ?? ofDotenv;
-      return read(folder, step);
+      const read = readers.find(([command]) => command.test(step.replace(launcher, '')))?.[1];
+      return read?.(folder, step) ?? unknown;
     }),
   );
   const assigned = steps.join(' ').match(/\b\w+(?==)/g) ?? [];
@@ -48,8 +55,7 @@ export function scriptConnection(folder: ProjectFolder, steps: readonly string[]
 function together(parts: readonly Connection[]): Connection {
   const variables = Object.fromEntries(parts.flatMap((one) => Object.entries(one.variables)));
   const refusals = parts.flatMap(({ refusal }) => refusal ?? []);
-  const notes = [...new Set(parts.flatMap((one) => one.notes ?? []))];
-  if (refusals.length === 0 && Object.keys(variables).length > 0) return { variables, notes };
+  if (refusals.length === 0 && Object.keys(variables).length > 0) return { variables };
   return {
     variables,
     refusal: refusals.find((one) => one !== 'no-variable' && one !== unknown.refusal) ?? unknown.refusal,
@@ -58,17 +64,6 @@ function together(parts: readonly Connection[]): Connection {
 
 const throughUrl = (name: string | undefined): Connection =>
   name !== undefined && /^\w+$/.test(name) ? { variables: { [name]: url } } : unknown;
-
-/** Commands that load other variables, have a connection in their configuration, or are given one. */
-const choosesConnection = /env|sequelize|typeorm|config|url|host|database|dbname|^(psql|source|\.) /i;
-
-/** For a command whose connection is out of sight, the application's `.env` files are the only evidence. */
-function ofDotenv(folder: ProjectFolder, step: string): Connection {
-  if (choosesConnection.test(step.replace(launcher, '')) || !variablesOf(folder).includes('DATABASE_URL'))
-    return unknown;
-  const note = 'only your .env files suggest that it connects through DATABASE_URL. Check that before you apply.';
-  return { ...throughUrl('DATABASE_URL'), notes: [note] };
-}
 
 function ofSettings(folder: ProjectFolder, code: string, settings: string, refusalOf = connectionRefusal): Connection {
   const variables = withNodeTls(connectionVariables(code, [settings]));
@@ -85,10 +80,8 @@ function ofSourceFiles(folder: ProjectFolder, step: string): Connection {
   const settings = [opensConnection, /: \w*(?:Connection|DataSource)Options =/g].flatMap((start) =>
     expressionsAfter(code, start),
   );
-  if (settings.length === 0) {
-    const assumed = /postgres(ql)?:\/\/|\bhost\b/.test(code) ? unknown : ofDotenv(folder, step);
-    return { ...assumed, refusal: assumed.refusal ?? dotenvRefusal(folder, code, assumed.variables) };
-  }
+  if (settings.length === 0)
+    return { ...unknown, refusal: dotenvRefusal(folder, code, { DATABASE_URL: url }) ?? unknown.refusal };
   const refusalOf = /\bbun /.test(step) ? uncheckedRefusal : connectionRefusal;
   return together(settings.map((one) => ofSettings(folder, code, one, refusalOf)));
 }

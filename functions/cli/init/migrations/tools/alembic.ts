@@ -5,7 +5,14 @@ import type {
   ProgramCall,
 } from '../../../../../shared/adapters/definition/starter.ts';
 import { isOwnFile, type ProjectFolder } from '../../repository/project-folders.ts';
-import { connectionRefusal, connectionVariables, databaseVariables, text, variablesIn } from '../source/connection.ts';
+import {
+  connectionRefusal,
+  connectionVariables,
+  databaseRefusalIn,
+  databaseVariables,
+  text,
+  variablesIn,
+} from '../source/connection.ts';
 import { dotenvRefusal } from '../source/dotenv-override.ts';
 import { definitionsOf, expressionsAfter, withDefinitions } from '../source/expressions.ts';
 import { moduleFile, pythonCode, pythonDependencies, withModules } from '../source/python.ts';
@@ -63,7 +70,7 @@ export function alembic(folder: ProjectFolder): MigrationTool | undefined {
       ? (namedRefusal(folder, named) ??
         connectionRefusal(`${source}\n"${fixedUrl}"`, variables) ??
         dotenvRefusal(folder, code, variables))
-      : 'other-database',
+      : databaseRefusalIn(dependencies + source + fixedUrl),
   };
 }
 

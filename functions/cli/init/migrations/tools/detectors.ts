@@ -5,6 +5,7 @@ import type { ProjectFolder } from '../../repository/project-folders.ts';
 import { alembic } from './alembic.ts';
 import { django } from './django.ts';
 import { drizzle } from './drizzle.ts';
+import { golangMigrate } from './golang-migrate.ts';
 import { goose } from './goose.ts';
 import { knex } from './knex.ts';
 import { nodePgMigrate } from './node-pg-migrate.ts';
@@ -52,7 +53,7 @@ const byTool: Readonly<Record<MigrationToolName, Detector | 'provider' | 'script
   kysely: 'script',
   sequelize: 'script',
   typeorm: 'script',
-  other: 'script',
+  other: { detect: golangMigrate },
 };
 
 export const detectors: readonly Detector[] = Object.values(byTool).filter((row) => typeof row !== 'string');

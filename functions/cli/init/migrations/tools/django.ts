@@ -1,7 +1,15 @@
 import { posix } from 'node:path';
 import type { ExpectedVariables, MigrationTool } from '../../../../../shared/adapters/definition/starter.ts';
 import type { ProjectFolder } from '../../repository/project-folders.ts';
-import { allAs, connectionRefusal, connectionVariables, text, url, variablesIn } from '../source/connection.ts';
+import {
+  allAs,
+  connectionRefusal,
+  connectionVariables,
+  databaseRefusalIn,
+  text,
+  url,
+  variablesIn,
+} from '../source/connection.ts';
 import { dotenvRefusal } from '../source/dotenv-override.ts';
 import { expressionAt, valuesOf, withDefinitions } from '../source/expressions.ts';
 import { moduleFile, pythonCode, pythonDependencies, withModules } from '../source/python.ts';
@@ -55,7 +63,7 @@ function withSettings(folder: ProjectFolder, file: string | undefined): Migratio
     ownVariables: { ...condition.switches, ...standIns },
     migrations: migrationFolders(folder),
     notes: [...(hasDriver ? [] : [driverNote]), ...severalUrlsNotes(variables), ...aliasNotes(code), ...notes],
-    refusal: isPostgres ? refusal : 'other-database',
+    refusal: isPostgres ? refusal : databaseRefusalIn(code + dependencies),
   };
 }
 

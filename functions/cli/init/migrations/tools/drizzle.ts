@@ -21,6 +21,12 @@ const pushNote =
 const lacksMigrate = ({ read }: ProjectFolder): boolean =>
   /"drizzle-kit":\s*"[~^]?0\.(1?\d|20)\b/.test(read('package.json') ?? '');
 
+/** Before 0.21, `driver` named the database. Now it names a way to reach it, such as PGlite or Aurora's Data API. */
+function databaseRefusal(dialect: string | undefined, driver: string | undefined): MigrationTool['refusal'] {
+  if (dialectRefusal(dialect) || !dialectRefusal(driver)) return dialectRefusal(dialect);
+  return dialect !== undefined || driver === 'aws-data-api' || driver === 'pglite' ? 'other-driver' : 'other-database';
+}
+
 /** The default file comes first, unless every script that migrates names another. */
 function configPaths(folder: ProjectFolder): string[] {
   const usesDefault = inScripts(folder, /drizzle-kit migrate(?![^&|;]* --config)/).length > 0;
@@ -50,8 +56,7 @@ export function drizzle(folder: ProjectFolder): MigrationTool | undefined {
     migrations: pushes ? [] : [migrations],
     notes: [...(pushes ? [pushNote] : []), ...tlsNotes(connection), ...schemaNotes(folder, code, variables)],
     refusal:
-      // A driver such as PGlite speaks the dialect without connecting to a server.
-      dialectRefusal(textOf(config.code, 'driver') ?? textOf(config.code, 'dialect')) ??
+      databaseRefusal(textOf(config.code, 'dialect'), textOf(config.code, 'driver')) ??
       (lacksMigrate(folder) ? 'old-version' : undefined) ??
       connectionRefusal(connection, variables) ??
       dotenvRefusal(folder, code, variables),

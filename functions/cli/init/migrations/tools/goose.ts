@@ -1,9 +1,8 @@
 import { posix } from 'node:path';
 import type { MigrationTool } from '../../../../../shared/adapters/definition/starter.ts';
 import type { ProjectFolder } from '../../repository/project-folders.ts';
-import { databaseVariables, text, url, variablesIn } from '../source/connection.ts';
-
-const taskFile = /^(Makefile|[jJ]ustfile|Taskfile\.ya?ml)$|\.sh$/;
+import { databaseRefusalIn, databaseVariables, text, url, variablesIn } from '../source/connection.ts';
+import { goSources, hasPostgresModule, taskText } from '../source/go.ts';
 
 const defaultVersion = 'v3.26.0';
 /** Leaving out these drivers saves most of the download and the build. */
@@ -19,7 +18,7 @@ export function goose(folder: ProjectFolder): MigrationTool | undefined {
   if (!folder.hasFile('go.mod')) return undefined;
   const files = folder.files();
   const read = (path: string): string => folder.read(path) ?? '';
-  const sources = files.filter((path) => /(?<!_test|\.pb|generated)\.go$/.test(path));
+  const sources = goSources(folder);
   const inGo = sources.filter((path) => /goose\.Add(Named)?Migration/.test(read(path)));
   const inSql = files.filter((path) => /(^|\/)\d+_[^/]*\.sql$/.test(path) && /^--\s*\+goose up/im.test(read(path)));
   const folders = [...new Set([...inSql, ...inGo].map(posix.dirname))];
@@ -28,13 +27,12 @@ export function goose(folder: ProjectFolder): MigrationTool | undefined {
   if (migrations === undefined) return undefined;
   const code = sources.map(read).join('\n');
   const calls =
-    [...files.filter((path) => taskFile.test(path)).map(read), code]
+    [taskText(folder), code]
       .join('\n')
       .match(/goose.*/gi)
       ?.join('\n') ?? '';
   const table = /(?:-table[ =]|SetTableName\(|GOOSE_TABLE ?[:?]?= ?)"?([\w.]+)(?![\w.)])/.exec(calls)?.[1];
-  const hasDriver = /(jackc\/pgx|lib\/pq|driver\/postgres|pgdriver|go-pg)(?!.*indirect)/.test(read('go.mod'));
-  const isPostgres = /postgres|pgx/i.test(calls) || (hasDriver && !/sqlite|mysql/i.test(calls));
+  const isPostgres = /postgres|pgx/i.test(calls) || (hasPostgresModule(folder) && !/sqlite|mysql/i.test(calls));
   const others = likely.filter((path) => path !== migrations);
   return {
     name: 'goose',
@@ -50,6 +48,6 @@ export function goose(folder: ProjectFolder): MigrationTool | undefined {
     migrations: [migrations],
     notes: others.length > 0 ? [`Its line does not run the migrations in ${others.join(', ')}.`] : [],
     ...(inGo.length > 0 && { refusal: 'own-program' }),
-    ...(!(isPostgres && likely.length > 0) && { refusal: 'other-database' }),
+    ...(!(isPostgres && likely.length > 0) && { refusal: databaseRefusalIn(calls + migrations + read('go.mod')) }),
   };
 }

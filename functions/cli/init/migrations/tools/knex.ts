@@ -8,8 +8,7 @@ import {
   text,
   tlsNotes,
   variablesIn,
-  withNodeTls,
-} from '../source/connection.ts';
+  withNodeTls, databaseRefusalIn } from '../source/connection.ts';
 import { dotenvRefusal } from '../source/dotenv-override.ts';
 import { valuesOf, withDefinitions } from '../source/expressions.ts';
 import {
@@ -75,7 +74,7 @@ function connectionOf(
     ...withNodeTls(connectionVariables(code, connection)),
     ...(isChosenByVariable && allAs(variablesIn(client), text('pg'))),
   };
-  if (!isPostgres && !isChosenByVariable) return { variables, refusal: 'other-database' };
+  if (!isPostgres && !isChosenByVariable) return { variables, refusal: databaseRefusalIn(client) };
   return {
     variables,
     notes: [...tlsNotes(withDefinitions(code, connection)), ...schemaNotes(folder, code, variables)],

@@ -29,7 +29,7 @@ export function migrationScript(folder: ProjectFolder): MigrationTool | undefine
     evidence: 'package.json',
     run: { by: 'script', program: script, args: [] },
     ...connection,
-    notes: [...(connection.notes ?? []), historyNote(folders)],
+    notes: [historyNote(folders)],
     ownVariables: { ...urlsAmong(['DATABASE_URL', ...inScript, ...likely]), ...partsAmong(likely) },
     migrations: folders.length === 1 ? folders : [],
     ...(usesOther && { refusal: 'other-database' }),

@@ -6,7 +6,7 @@ import { z } from 'zod';
 import { orUndefined } from '../../../../errors/error.ts';
 import type { Repository } from '../../../definition/detection.ts';
 import { type Detection, type FoundStack, type FoundStacks, isBelow, samples } from '../../../definition/detection.ts';
-import { namesEnvironment } from '../../../definition/environment-names.ts';
+import { namesEnvironment, temporaryWords, wordsOf } from '../../../definition/environment-names.ts';
 
 const paths = z.array(z.string()).catch([]);
 const chartFile = z.object({
@@ -27,15 +27,23 @@ const kustomizationFile = z.object({
 type Chart = z.infer<typeof chartFile>;
 type Kustomization = z.infer<typeof kustomizationFile>;
 
-/** Overlays and values for a pull request or a laptop. Without an environment's name they would land in production. */
-const notReleased = /(?:^|[-_.])(?:previews?|pr|review|ephemeral|local|minikube|kind|k3d)(?:$|[-_.])/i;
-
 const accessNote =
   'Store its cluster’s kubeconfig in the secret, and check `namespace`. If it is installed already, set `adopt: true`.';
 
-export const detection: Detection = { find: clusterStacks };
+export const detection: Detection = {
+  // Samples are read apart, because one that includes a chart or a base does not make that a part.
+  find(files) {
+    const isSample = (folder: string): boolean => samples.test(posix.relative(files.start, folder));
+    const only = (keeps: (folder: string) => boolean): Repository => ({
+      ...files,
+      folders: new Map([...files.folders].filter(([folder]) => keeps(folder))),
+    });
+    const { stacks, notes } = clusterStacks(only((folder) => !isSample(folder)));
+    return { stacks: [...stacks, ...clusterStacks(only(isSample)).stacks], notes };
+  },
+};
 
-/** Leaves out subcharts, library charts, bases, components and samples. */
+/** Leaves out subcharts, library charts, bases and components. */
 function clusterStacks(files: Repository): FoundStacks {
   const notes: string[] = [];
   const charts = readAll(files, ['Chart.yaml'], chartFile, notes);
@@ -61,18 +69,7 @@ function clusterStacks(files: Repository): FoundStacks {
       isOwn(path) && kind === 'Kustomization' && !apiVersion.includes('fluxcd') ? overlay(path, overlays) : [],
     ),
   ];
-  const skipped = found.filter(({ variant }) => notReleased.test(variant) && !namesEnvironment(variant));
-  const advice = 'For a release per pull request, add a line with `namespace: ${ctx.slug}`.';
-  if (skipped.length > 0)
-    notes.push(`No line was written for ${skipped.map(({ from }) => from).join(', ')}. ${advice}`);
-  return { stacks: found.filter((candidate) => !skipped.includes(candidate)).map(({ stack }) => stack), notes };
-}
-
-/** `variant` is what tells it from its siblings, and `from` the file or folder that it comes from. */
-interface Candidate {
-  readonly stack: FoundStack;
-  readonly variant: string;
-  readonly from: string;
+  return { stacks: found, notes };
 }
 
 const folderAt = (from: string, path: string): string => posix.join(from, path, '.').replace(/\/$/, '');
@@ -92,7 +89,7 @@ function readAll<T>(
   const found = new Map<string, T>();
   for (const [folder, present] of files.folders) {
     const name = names.find((file) => present.includes(file));
-    if (name === undefined || samples.test(posix.relative(files.start, folder))) continue;
+    if (name === undefined) continue;
     const content = orUndefined(() => schema.parse(parse(files.read(folder, name) ?? '', { logLevel: 'error' })));
     if (content) found.set(folder, content);
     else notes.push(`No line was written for ${posix.join(folder, name)}: it cannot be parsed.`);
@@ -120,29 +117,36 @@ function stackOf(name: string, adapter: string, params: FoundStack['params'], pa
 }
 
 /** One release for each values file that names an environment. Without one, a single release in production. */
-function releases(files: Repository, path: string, chart: Chart): Candidate[] {
+function releases(files: Repository, path: string, chart: Chart): FoundStack[] {
   const name = labelOf(chart.name);
-  const variants = ['.', 'values', 'env', 'envs', 'environments'].flatMap((folder) =>
+  const values = ['.', 'values', 'env', 'envs', 'environments'].flatMap((folder) =>
     (files.folders.get(posix.join(path, folder)) ?? []).flatMap((file) => {
       const from = posix.join(path, folder, file);
-      const variant = /^(?:values[-_.])?(.+?)(?:[-_.]values)?\.ya?ml$/.exec(file)?.[1] ?? '';
+      const variant = /^(?:values[-_.])?(.+?)(?:[-_.]values)?\.ya?ml$/.exec(file)?.[1];
       const isValues = (folder !== '.' || file.includes('values')) && !files.isIgnored(from);
-      // `values-test.yaml` and `values-ci.yaml` are for the chart's own tests.
-      const isVariant = (namesEnvironment(variant) && !/^(?:test|ci)$/.test(variant)) || notReleased.test(variant);
-      return isValues && isVariant ? [{ variant, from }] : [];
+      return isValues && variant !== undefined && variant !== 'values' ? [{ variant, from }] : [];
     }),
   );
-  const all = variants.some(({ variant }) => namesEnvironment(variant))
-    ? variants
-    : [{ variant: '', from: path }, ...variants];
-  return all.map(({ variant, from }) => {
+  // `values-test.yaml` and `values-ci.yaml` are usually for the chart's own tests.
+  const named = values.filter(({ variant }) => namesEnvironment(variant) && !/^(?:test|ci)$/.test(variant));
+  const variants = values.filter(
+    (one) => named.includes(one) || wordsOf(one.variant).some((word) => temporaryWords.has(word)),
+  );
+  const others = values.filter((one) => !variants.includes(one)).map(({ from }) => from);
+  const notes = [
+    accessNote,
+    ...(others.length > 0 ? [`Set \`values_files\` if it needs any of ${others.join(', ')}.`] : []),
+  ];
+  return (named.length > 0 ? variants : [{ variant: '', from: path }, ...variants]).map(({ variant, from }) => {
     const namespace = /^(?:|prod|prd|production)$/.test(variant) ? name : labelOf(`${name}-${variant}`);
     const params = { path, name, namespace, ...(variant && { values_files: [from] }) };
-    return { stack: stackOf(posix.join(name, variant), 'helm', params, 'chart'), variant, from };
+    const base = named.find((one) => one.variant !== variant && variant.split(/[-_.]/).includes(one.variant));
+    const doubt = base && `${from} may add to ${base.from}, or be a release of its own.`;
+    return { ...stackOf(posix.join(name, variant), 'helm', params, 'chart'), notes, ...(doubt && { doubt }) };
   });
 }
 
-function overlay(path: string, all: ReadonlyMap<string, Kustomization>): Candidate {
+function overlay(path: string, all: ReadonlyMap<string, Kustomization>): FoundStack {
   const reached = new Set([path]);
   for (const folder of reached) {
     const layer = all.get(folder);
@@ -157,6 +161,5 @@ function overlay(path: string, all: ReadonlyMap<string, Kustomization>): Candida
   const name = path === '.' ? 'manifests' : path.replace(/(?<=^|\/)overlays\//, '');
   const namespace = layers.find((layer) => layer.namespace)?.namespace ?? 'default';
   const notes = [accessNote, ...(isRefused ? [refusal] : [])];
-  const stack = { ...stackOf(name, 'kubernetes', { path, namespace }, 'path'), notes };
-  return { stack, variant: posix.basename(path), from: path };
+  return { ...stackOf(name, 'kubernetes', { path, namespace }, 'path'), notes };
 }

@@ -143,5 +143,9 @@ function terraformRoot(files: Repository, path: string, body: Body): FoundStack 
   ];
   const params = { path, ...(tool === 'terraform' ? {} : { tool }) };
   const { keys, dependencies } = statesOf(files, params);
-  return { name: path, adapter: 'terraform', params, keys: [`folder:${path}`, ...keys], dependencies, notes };
+  const outline = body.blocks
+    .flatMap(({ header }) => (header[0] === 'resource' || header[0] === 'module' ? header.join('.') : []))
+    .sort()
+    .join();
+  return { name: path, adapter: 'terraform', params, keys: [`folder:${path}`, ...keys], dependencies, outline, notes };
 }

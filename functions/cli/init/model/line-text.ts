@@ -1,12 +1,16 @@
-import type { PlanValue } from '../../../shared/model/config/plan.ts';
+import type { PlanValue } from '../../../../shared/model/config/plan.ts';
 
 export interface NewLine {
   readonly id: string;
   readonly adapter: string;
   readonly op: string;
+  /** Written instead of `adapter` and `op`. */
+  readonly recipe?: string;
   readonly environments: readonly string[];
   readonly params: Readonly<Record<string, PlanValue>>;
 }
+
+export const oneLine = (text: string): string => text.replace(/[\p{Cc}\p{Zl}\p{Zp}]/gu, ' ');
 
 /** Words that YAML 1.1 or 1.2 parses as booleans or null. */
 const notText = /^(true|false|yes|no|on|off|null|y|n|~)$/i;
@@ -16,7 +20,16 @@ export const scalarText = (text: string): string =>
   /^[A-Za-z_][\w./-]*$/.test(text) && !notText.test(text) ? text : JSON.stringify(text);
 
 /** Formats a line in YAML flow style. */
-export const flowText = ({ params, ...head }: NewLine): string => flow({ ...head, ...params } as PlanValue);
+export const flowText = (line: NewLine): string => flow(fieldsOf(line));
+
+const fieldsOf = ({ id, adapter, op, recipe, environments, params }: NewLine): Record<string, PlanValue> => ({
+  id,
+  ...(recipe === undefined ? { adapter, op } : { recipe }),
+  // A recipe never implies an action.
+  ...(op === 'action' && { op }),
+  environments,
+  ...params,
+});
 
 /** Formats a value in YAML flow style. */
 export function flow(value: PlanValue): string {
@@ -30,10 +43,9 @@ export function flow(value: PlanValue): string {
 }
 
 /** Formats a line in YAML block style, as rows without line endings. */
-export function blockLines({ id, adapter, op, environments, params }: NewLine): string[] {
-  const head: Record<string, PlanValue> = { id, adapter, op, environments };
-  const body = Object.entries({ ...head, ...params }).flatMap(([key, value]) => entryLines(key, value));
-  return body.map((line, at) => `${at === 0 ? '- ' : '  '}${line}`);
+export function blockLines(line: NewLine): string[] {
+  const body = Object.entries(fieldsOf(line)).flatMap(([key, value]) => entryLines(key, value));
+  return body.map((row, at) => `${at === 0 ? '- ' : '  '}${row}`);
 }
 
 function entryLines(key: string, value: PlanValue): string[] {
