@@ -1,11 +1,15 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { scopeName, scopeOwner } from './scope.ts';
+import { scopeName, scopeOwner, shortSlugOf } from './scope.ts';
 
 const branch = (name: string, defaultBranch: string | undefined = 'main') =>
   scopeName({ pullRequest: undefined, branch: name, defaultBranch });
 
 describe('a scope', () => {
+  it('has a short slug that never changes', () => {
+    expect(['main', 'pr-42', branch('abc')].map(shortSlugOf)).toEqual(['main', 'pr-42', 'b-ba7816bf8f']);
+  });
+
   it('is the pull request’s number wherever there is one, even from a branch called main', () => {
     expect(scopeName({ pullRequest: 42, branch: 'main', defaultBranch: 'main' })).toBe('pr-42');
   });

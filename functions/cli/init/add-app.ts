@@ -4,13 +4,16 @@ import type { Todo } from '../../../shared/adapters/definition/starter.ts';
 import { commandOf } from '../../../shared/advice/command.ts';
 import { orUndefined } from '../../../shared/errors/error.ts';
 import type { Plan } from '../../../shared/model/config/plan.ts';
+import { environmentPolicy } from '../../../shared/policy/policy.ts';
+import { readPolicyFile } from '../checkout/project/policy-file.ts';
+import { recipeHosts } from './starter-policy.ts';
 import { previewLinesOf } from './add-migrations.ts';
 import { type AppLines, dependsOn } from './app-hosts/app-host.ts';
 import { wireVariables } from './app-variables.ts';
 import { chooseDeployments, deploymentLines } from './deployments.ts';
 import { type Detected, detect, none, starters } from './detect.ts';
 import type { Answers } from './model/doubts.ts';
-import { type Draft, withCommandsAllowed, withLines, withNotes } from './draft.ts';
+import { addedLines, policyOfDraft, withPolicyValue, type Draft, withStarterPolicy, withLines, withNotes } from './draft.ts';
 import { flowText, type NewLine } from './model/line-text.ts';
 import { freeId } from './migration-lines.ts';
 import { previewMigrations } from './production-lines.ts';
@@ -46,8 +49,22 @@ export async function addApp(flags: Answers, start: Draft, asking: Asking): Prom
       .flatMap(({ todo }) => todo)
       .map(({ path, placeholder, hint }) => `Fill in ${path} (${placeholder}). ${hint}`),
   );
-  if (!lines.some(({ adapter }) => adapter === 'command') || draft.policy !== undefined) return draft;
-  return withCommandsAllowed(cwd, draft, (await askVisibility(flags, asking)).visibility);
+  if (host) return draft;
+  if (readPolicyFile(cwd)) return orUndefined(() => withAppAllowed(cwd, draft)) ?? withStarterPolicy(cwd, draft, undefined);
+  return withStarterPolicy(cwd, draft, (await askVisibility(flags, asking)).visibility);
+}
+
+/** Lets previews call the host's API and run the deploy command. @throws LockkeeperError USAGE, POLICY_INVALID */
+function withAppAllowed(cwd: string, start: Draft): Draft {
+  const lines = addedLines(start);
+  const { commands, httpHosts } = environmentPolicy(policyOfDraft(cwd, start), 'preview');
+  const hosts = recipeHosts(lines).filter((name) => !httpHosts.includes(name));
+  let draft = start;
+  if (!commands && lines.some(({ adapter }) => adapter === 'command'))
+    draft = withPolicyValue(cwd, draft, ['environments', 'preview', 'commands'], {});
+  if (hosts.length > 0)
+    draft = withPolicyValue(cwd, draft, ['environments', 'preview', 'http_hosts'], [...httpHosts, ...hosts]);
+  return draft;
 }
 
 /** The providers of the plan's databases, with their outputs under the ids that the plan gives the lines. */

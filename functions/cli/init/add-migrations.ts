@@ -9,7 +9,7 @@ import { plain } from '../../../shared/render/text/escape.ts';
 import { confirm } from '../output/prompt.ts';
 import { type Detected, detect, none } from './detect.ts';
 import { type Answers, doubtText } from './model/doubts.ts';
-import { type Draft, withCommandsAllowed, withLines, withNotes } from './draft.ts';
+import { type Draft, withStarterPolicy, withLines, withNotes } from './draft.ts';
 import { flow, type NewLine } from './model/line-text.ts';
 import { freeId, type MigrationLines, migrationLines } from './migration-lines.ts';
 import { isUsable, type Migration, needsPostgres, titleOf } from './migrations/find.ts';
@@ -49,7 +49,7 @@ export async function offerMigrations(
   const { visibility } = await askVisibility(answers, asking);
   const comment = `Migrates the preview's database. Added by \`${commandOf({ verb: 'init' })}\`.`;
   const draft = withNotes(withLines(asking.cwd, start, lines, comment), ...notes);
-  return { draft: withCommandsAllowed(asking.cwd, draft, visibility) };
+  return { draft: withStarterPolicy(asking.cwd, draft, visibility) };
 }
 
 export const previewLinesOf = ({ lines }: Plan): PlanLine[] =>

@@ -5,7 +5,7 @@ import { relative, resolve } from 'node:path';
 import { registry } from '../../../shared/adapters/registry.ts';
 import { throwProblems } from '../../../shared/errors/details.ts';
 import { type LockkeeperError, type Problem, usageError } from '../../../shared/errors/error.ts';
-import type { Plan, PlanValue } from '../../../shared/model/config/plan.ts';
+import type { Plan, PlanLine, PlanValue } from '../../../shared/model/config/plan.ts';
 import type { Policy } from '../../../shared/model/config/policy.ts';
 import { readPlan } from '../../../shared/plan/read/read.ts';
 import { policyOf, policyPath } from '../../../shared/policy/policy.ts';
@@ -100,11 +100,14 @@ export function withPolicyValue<D extends PolicyDraft>(cwd: string, draft: D, pa
   return { ...draft, policy, edits: existing ? [...draft.edits, setting] : draft.edits };
 }
 
-/** Creates the policy that the appended commands need, or says what the existing one lacks. */
-export function withCommandsAllowed(cwd: string, draft: Draft, visibility: Answers['visibility']): Draft {
+export const addedLines = ({ plan, lines }: Draft): PlanLine[] =>
+  plan.lines.filter(({ id }) => lines.some((line) => line.id === id));
+
+/** Creates the policy that the appended lines need, or says what the existing one lacks. */
+export function withStarterPolicy(cwd: string, draft: Draft, visibility: Answers['visibility']): Draft {
   const root = repositoryRoot(cwd);
   const path = relative(root, resolve(cwd, draft.path)).replaceAll('\\', '/');
-  const { text, notes } = starterPolicy(root, path, draft.lines, { lines: [], onTerraform: [] }, visibility);
+  const { text, notes } = starterPolicy(root, path, addedLines(draft), { lines: [], onTerraform: [] }, visibility);
   return { ...withNotes(draft, ...notes.filter((note) => !draft.notes.includes(note))), policy: text };
 }
 

@@ -54,6 +54,7 @@ describe.each(Object.entries(starts))('after a first plan with %s', (_, [files, 
       for (const [, id = ''] of after.text.matchAll(/(?:changes\.|\bLine )([a-z][\w-]*)/g))
         expect(after.lines, after.text).toHaveProperty([id]);
       if (move === '--add-migrations' && !('wrangler.toml' in files)) expect(after.lines).toHaveProperty('migrate');
+      if (move === '--app-host heroku') expect(after.policy).toContain('api.heroku.com');
       expect(textsOf(await run(move)), `${move} twice`).toEqual(textsOf(after));
       last = after;
     }

@@ -3,6 +3,7 @@ import { join, posix } from 'node:path';
 import { commandOf } from '../../../shared/advice/command.ts';
 import { defaultPlanPath, type PlanLine } from '../../../shared/model/config/plan.ts';
 import type { Policy } from '../../../shared/model/config/policy.ts';
+import { builtinRecipes } from '../../../shared/plan/recipes/builtin/index.ts';
 import { misspelledPolicyPath, policyPath } from '../../../shared/policy/policy.ts';
 import { readPolicyFile } from '../checkout/project/policy-file.ts';
 import type { Answers } from './model/doubts.ts';
@@ -37,7 +38,7 @@ export const previewEnvironments = (root: string): string[] =>
 export function starterPolicy(
   root: string,
   path: string,
-  lines: readonly Pick<PlanLine, 'adapter' | 'environments'>[],
+  lines: readonly PlanLine[],
   stacks: Pick<StackLines, 'lines' | 'onTerraform'>,
   visibility: Answers['visibility'],
 ): StarterPolicy {
@@ -47,6 +48,7 @@ export function starterPolicy(
     ...planListing(root, path),
     ...pushEvents(path, environments),
     ...(withCommands.includes('preview') ? [previewCommands(visibility)] : []),
+    ...previewHosts(recipeHosts(lines)),
     ...environments.flatMap((name) => stackNeeds(name, stacks.onTerraform.includes(name))),
     ...(withCommands.includes('production') ? [productionCommands] : []),
   ];
@@ -132,6 +134,23 @@ const previewCommands = (visibility: Answers['visibility']): Need => ({
   advice: 'add `commands: {}` under `environments.preview`',
   isMet: ({ environments }) => environments['preview']?.commands !== undefined,
 });
+
+/** The hosts of the APIs that these lines' built-in recipes call. */
+export function recipeHosts(lines: readonly PlanLine[]): string[] {
+  const urls = lines.map(({ recipe }) => builtinRecipes.get(recipe?.name.split('.')[0] ?? '')?.api['base_url']);
+  return [...new Set(urls.flatMap((url) => (typeof url === 'string' ? new URL(url).host : [])))];
+}
+
+function previewHosts(hosts: readonly string[]): Need[] {
+  const need: Need = {
+    section: 'environments',
+    environment: 'preview',
+    rows: [`    http_hosts: [${hosts.join(', ')}]`],
+    advice: `add ${hosts.join(', ')} to \`environments.preview.http_hosts\``,
+    isMet: ({ environments }) => hosts.every((host) => environments['preview']?.httpHosts.includes(host)),
+  };
+  return hosts.length > 0 ? [need] : [];
+}
 
 const productionCommands: Need = {
   section: 'environments',
