@@ -181,7 +181,17 @@ export const verbs = {
   init: {
     command: 'init',
     selects: 'nothing',
-    flags: ['ci', 'ci-source', 'add-migrations', 'app-host', 'database', 'database-variable', 'production', 'plan', 'dry-run'],
+    flags: [
+      'ci',
+      'ci-source',
+      'add-migrations',
+      'app-host',
+      'database',
+      'database-variable',
+      'production',
+      'plan',
+      'dry-run',
+    ],
   },
   simulate: { command: 'apply --sim', selects: 'plan' },
   'list-edits': { command: 'drift simulate', selects: 'nothing' },

@@ -66,6 +66,7 @@ export const areas = {
   cli: {
     tests: [
       'test/e2e/{init,ui}/**',
+      'functions/cli/init/{own-output,unused-flags}.full.test.ts',
       'test/e2e/{cli,completion,examples,exec,keys,large-input,mcp,recipes}*.test.ts',
       'test/simulation/history/cli.full.test.ts',
     ],

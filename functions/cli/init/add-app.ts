@@ -6,21 +6,29 @@ import { orUndefined } from '../../../shared/errors/error.ts';
 import type { Plan } from '../../../shared/model/config/plan.ts';
 import { environmentPolicy } from '../../../shared/policy/policy.ts';
 import { readPolicyFile } from '../checkout/project/policy-file.ts';
-import { recipeHosts } from './starter-policy.ts';
 import { previewLinesOf } from './add-migrations.ts';
 import { type AppLines, dependsOn } from './app-hosts/app-host.ts';
 import { wireVariables } from './app-variables.ts';
 import { chooseDeployments, deploymentLines } from './deployments.ts';
 import { type Detected, detect, none, starters } from './detect.ts';
-import type { Answers } from './model/doubts.ts';
-import { addedLines, policyOfDraft, withPolicyValue, type Draft, withStarterPolicy, withLines, withNotes } from './draft.ts';
-import { flowText, type NewLine } from './model/line-text.ts';
+import {
+  addedLines,
+  type Draft,
+  policyOfDraft,
+  withLines,
+  withNotes,
+  withPolicyValue,
+  withStarterPolicy,
+} from './draft.ts';
 import { freeId } from './migration-lines.ts';
+import type { Answers } from './model/doubts.ts';
+import { flowText, type NewLine } from './model/line-text.ts';
 import { previewMigrations } from './production-lines.ts';
 import { type Asking, askVisibility } from './questions.ts';
 import { folderNames } from './repository/project-folders.ts';
 import { repositoryFiles } from './repository/repository-files.ts';
 import { hostChoices, type Section } from './sections.ts';
+import { recipeHosts } from './starter-policy.ts';
 
 /** The adapters and the recipes' providers that a plan's previews use. */
 export const previewProviders = (plan: Plan): string[] =>
@@ -50,7 +58,8 @@ export async function addApp(flags: Answers, start: Draft, asking: Asking): Prom
       .map(({ path, placeholder, hint }) => `Fill in ${path} (${placeholder}). ${hint}`),
   );
   if (host) return draft;
-  if (readPolicyFile(cwd)) return orUndefined(() => withAppAllowed(cwd, draft)) ?? withStarterPolicy(cwd, draft, undefined);
+  if (readPolicyFile(cwd))
+    return orUndefined(() => withAppAllowed(cwd, draft)) ?? withStarterPolicy(cwd, draft, undefined);
   return withStarterPolicy(cwd, draft, (await askVisibility(flags, asking)).visibility);
 }
 

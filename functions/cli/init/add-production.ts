@@ -18,8 +18,8 @@ import { repositoryRoot } from '../checkout/project/project-folder.ts';
 import { placeholderRelease } from '../checkout/release.ts';
 import { githubPath, gitlabPath } from '../ci/workflow-names.ts';
 import { type Draft, policyOfDraft, withLines, withNotes, withPlanValue, withPolicyValue } from './draft.ts';
-import type { NewLine } from './model/line-text.ts';
 import { freeId } from './migration-lines.ts';
+import type { NewLine } from './model/line-text.ts';
 import {
   isLiteral,
   type NewSecret,

@@ -5,8 +5,8 @@ import type { AdoptedLine, OpRegistry } from '../../../shared/model/op/op.ts';
 import type { RunReport } from '../../../shared/model/run/report.ts';
 import { redacted } from '../../../shared/redact/redactor.ts';
 import { listed } from '../../../shared/text/quoted.ts';
-import type { NewLine } from './model/line-text.ts';
 import { freeId } from './migration-lines.ts';
+import type { NewLine } from './model/line-text.ts';
 
 export interface UnmanagedResource {
   readonly adapter: string;

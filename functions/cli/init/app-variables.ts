@@ -1,10 +1,10 @@
 import { directUrl, type Starter } from '../../../shared/adapters/definition/starter.ts';
 import type { PlanValue } from '../../../shared/model/config/plan.ts';
 import { type App, starters } from './detect.ts';
-import { flow } from './model/line-text.ts';
 import { isUsable } from './migrations/find.ts';
 import { allAs, partsAmong, url } from './migrations/source/connection.ts';
 import { valueFor } from './migrations/values.ts';
+import { flow } from './model/line-text.ts';
 
 /** Values that lead to the preview's database, by variable name. */
 export type Wired = ReadonlyMap<string, PlanValue>;

@@ -19,9 +19,9 @@ import { foldersUpToRoot, repositoryRoot } from '../checkout/project/project-fol
 import type { Input } from '../model/input.ts';
 import { addProduction } from './add-production.ts';
 import { type Detected, detect } from './detect.ts';
-import { type Answers, doubtComment, doubtText, listOf } from './model/doubts.ts';
 import { draftOf } from './draft.ts';
 import { editRows, type PolicyWrite, policyWriteOf, writePolicy } from './extend-files.ts';
+import { type Answers, doubtComment, doubtText, listOf } from './model/doubts.ts';
 import { chooseParts, offerText } from './production-parts.ts';
 import { scanProject } from './repository/project-files.ts';
 import { repositoryFiles } from './repository/repository-files.ts';

@@ -7,9 +7,9 @@ import type { AppLines } from './app-hosts/app-host.ts';
 import { appHosts } from './app-hosts/registry.ts';
 import { otherVariables, wireVariables } from './app-variables.ts';
 import { type Deployment, type Detected, none, starters } from './detect.ts';
-import { type Answers, type Doubt, listOf } from './model/doubts.ts';
 import { freeId } from './migration-lines.ts';
 import { isUsable } from './migrations/find.ts';
+import { type Answers, type Doubt, listOf } from './model/doubts.ts';
 import { folderNames } from './repository/project-folders.ts';
 
 /** The values of `--app-host`: the hosts that can give each preview its own variables. */

@@ -17,7 +17,13 @@ describe.each<[seen: string, files: Files, question: RegExp, answer: string, lin
   ['envs/preview', roots('envs/prod', 'envs/preview'), /envs\/preview/, 'qa', 'envs-preview'],
   ['demo', roots('demo'), /demo/, 'demo', 'demo'],
   ['blue', { 'prod/main.tf': site('a'), 'blue/main.tf': site('b') }, /blue/, 'prod', 'blue'],
-  ['app/alice', { 'app/Pulumi.yaml': '', 'app/Pulumi.prod.yaml': '', 'app/Pulumi.alice.yaml': '' }, /alice/, 'dev', 'app-alice'],
+  [
+    'app/alice',
+    { 'app/Pulumi.yaml': '', 'app/Pulumi.prod.yaml': '', 'app/Pulumi.alice.yaml': '' },
+    /alice/,
+    'dev',
+    'app-alice',
+  ],
   ['values-prod-keys.yaml', { ...chart, 'values-prod-keys.yaml': '' }, /keys/, 'production', 'shop-prod-keys'],
   ['templates/site', roots('prod', 'templates/site'), /stacks in templates/, 'y', 'templates-site'],
   ['examples/chart', { 'examples/chart/Chart.yaml': 'name: shop' }, /stacks in examples/, 'yes', 'shop'],
@@ -81,7 +87,11 @@ describe('Cloudflare', () => {
 
   test('Pages projects get lines, which their hints name', async () => {
     const pages = 'pages_build_output_dir = "dist"';
-    const files = { 'apps/a/wrangler.toml': pages, 'apps/b/wrangler.toml': 'main = "b.ts"', 'apps/c/wrangler.toml': pages };
+    const files = {
+      'apps/a/wrangler.toml': pages,
+      'apps/b/wrangler.toml': 'main = "b.ts"',
+      'apps/c/wrangler.toml': pages,
+    };
     const { lines, text } = await init({ ...workspace, ...files });
     expect(Object.keys(lines)).toEqual(['pages-a', 'pages-c']);
     expect(text).toContain('Fill in changes.pages-c.provider.project');
@@ -107,7 +117,10 @@ describe('a Go service beside a frontend', () => {
   test('is migrated with golang-migrate, and is the app that a host gets', async () => {
     const { lines } = await initAs({ flags: ['--app-host', 'fly'] }, migrated);
     expect(Object.keys(lines)).toEqual(['db', 'migrate', 'app', 'app-shop-db-url', 'deploy']);
-    expect(lines['migrate']).toMatchObject({ run: expect.stringContaining('-path db/migration'), migrations: 'db/migration' });
+    expect(lines['migrate']).toMatchObject({
+      run: expect.stringContaining('-path db/migration'),
+      migrations: 'db/migration',
+    });
     expect(lines['deploy']).not.toHaveProperty('path');
   });
 

@@ -15,8 +15,8 @@ import { repositoryRoot } from '../checkout/project/project-folder.ts';
 import { addApp } from './add-app.ts';
 import { offerMigrations } from './add-migrations.ts';
 import { addProduction } from './add-production.ts';
-import type { Answers } from './model/doubts.ts';
 import { type Draft, draftOf, type PolicyDraft, withNotes } from './draft.ts';
+import type { Answers } from './model/doubts.ts';
 import { chooseParts, offerText } from './production-parts.ts';
 import type { Asking } from './questions.ts';
 

@@ -3,12 +3,12 @@ import type { Refusal, StarterDatabase } from '../../../shared/adapters/definiti
 import { anyReader } from '../../../shared/advice/reader.ts';
 import { say } from '../../../shared/advice/sentences.ts';
 import type { Advice, Step } from '../../../shared/errors/advice.ts';
-import type { Doubt } from './model/doubts.ts';
-import type { NewLine } from './model/line-text.ts';
 import { foldersOf, isUsable, lacksVariable, type Migration, titleOf } from './migrations/find.ts';
 import { text } from './migrations/source/connection.ts';
 import { droppedFlagNotes, stepsOf } from './migrations/source/script-steps.ts';
 import { valuesFor } from './migrations/values.ts';
+import type { Doubt } from './model/doubts.ts';
+import type { NewLine } from './model/line-text.ts';
 import { folderNames, scriptsOf } from './repository/project-folders.ts';
 
 export interface MigrationLines {

@@ -20,12 +20,24 @@ const starts: Readonly<Record<string, readonly [files: Record<string, string>, f
   'a CDK app': [{ 'cdk.json': '{ "app": "node app.js" }' }],
   'every provider that needs a host': [packages('@supabase/ssr', '@clerk/expo', 'launchdarkly-node-server-sdk')],
   'MySQL and Pages': [{ ...packages('@planetscale/database'), 'wrangler.toml': 'pages_build_output_dir = "d"' }],
-  'production in a private repository': [{ ...nextApp, ...drizzle }, '--production migrate,promote,rehearse --visibility private'],
+  'production in a private repository': [
+    { ...nextApp, ...drizzle },
+    '--production migrate,promote,rehearse --visibility private',
+  ],
   'an app without a database': [hostFiles.render],
   'a plan in a folder of its own': [{ ...nextApp, ...drizzle, 'apps/.keep': '' }, '--plan apps/shop.plan.yaml'],
 };
 
-const moves = ['', '--add-migrations', '--app-host heroku', '--app-host vercel', '--visibility private', '--production migrate', '--ci github', '--ci gitlab'];
+const moves = [
+  '',
+  '--add-migrations',
+  '--app-host heroku',
+  '--app-host vercel',
+  '--visibility private',
+  '--production migrate',
+  '--ci github',
+  '--ci gitlab',
+];
 
 /** A Williams square: each move comes once at each position, and once directly after each other move. */
 const orders = moves.map((_, row) =>

@@ -3,8 +3,8 @@
 import { posix } from 'node:path';
 import { isSecret, type Params, type Plan, type PlanLine, type PlanValue } from '../../../shared/model/config/plan.ts';
 import { referencesIn } from '../../../shared/plan/references.ts';
-import type { NewLine } from './model/line-text.ts';
 import { freeId } from './migration-lines.ts';
+import type { NewLine } from './model/line-text.ts';
 import { databaseChoices } from './sections.ts';
 
 export const production = 'production';

@@ -23,4 +23,7 @@ export const hostFiles = {
 } satisfies Record<string, Files>;
 
 /** The plan and the policy. */
-export const textsOf = ({ plan, policy }: { readonly plan: string; readonly policy: string }): string[] => [plan, policy];
+export const textsOf = ({ plan, policy }: { readonly plan: string; readonly policy: string }): string[] => [
+  plan,
+  policy,
+];

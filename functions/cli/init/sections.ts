@@ -2,8 +2,8 @@
 
 import { byPrecedence, setsDatabaseUrl } from './app-variables.ts';
 import { type Detected, starters } from './detect.ts';
-import type { Answers } from './model/doubts.ts';
 import { isUsable, needsPostgres } from './migrations/find.ts';
+import type { Answers } from './model/doubts.ts';
 import { isHost } from './recipe-hints.ts';
 
 export type Section = (typeof starters)[number];

@@ -12,8 +12,8 @@ import { noBackendNote } from '../../../shared/iac/terraform/cli/init/find-roots
 import { readTerramate } from '../../../shared/iac/terraform/cli/init/terramate.ts';
 import { readPlan } from '../../../shared/plan/read/read.ts';
 import { compareTexts } from '../../../shared/text/compare.ts';
-import { type Answers, type Doubt, settles } from './model/doubts.ts';
 import { annotate } from './line-notes.ts';
+import { type Answers, type Doubt, settles } from './model/doubts.ts';
 import { flowText, type NewLine, oneLine } from './model/line-text.ts';
 import { packageManagerOf } from './repository/package-manager.ts';
 import { readProject } from './repository/project-folders.ts';
@@ -174,7 +174,7 @@ function stackDoubt(stack: Omit<PlacedStack, 'environment'>, why: string, previe
   return {
     saw: `No line was written for ${shown}: ${why}`,
     remedy:
-      'To release it, copy its line from the plan\'s last comment to `changes`, and name an environment that has `stacks` in the policy. For previews, give it a workspace, stack or namespace with `${ctx.slug}`.',
+      "To release it, copy its line from the plan's last comment to `changes`, and name an environment that has `stacks` in the policy. For previews, give it a workspace, stack or namespace with `${ctx.slug}`.",
     line: flowText(lineOf({ ...stack, environment: 'NAME' }, undefined)),
     question: {
       text: `Which environment is ${shown} released to, after a merge?`,

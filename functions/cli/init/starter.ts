@@ -10,9 +10,9 @@ import {
   sharedDatabaseText,
 } from './deployments.ts';
 import { type App, type Deployment, type Detected, type Ids, isOtherLanguage, none } from './detect.ts';
+import { migrationLines } from './migration-lines.ts';
 import type { Answers, Doubt } from './model/doubts.ts';
 import { blockLines, type NewLine, scalarText } from './model/line-text.ts';
-import { migrationLines } from './migration-lines.ts';
 import { chooseSections, exampleSections, guessNotes, postgresSections, type Section } from './sections.ts';
 import type { StackLines } from './stack-lines.ts';
 

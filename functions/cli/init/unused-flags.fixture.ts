@@ -44,4 +44,3 @@ export const uses: Readonly<Record<string, readonly Use[] | string>> = {
   '--json': 'the caller of every command prints the result',
   '--state-dir': 'it always selects the entry for .gitignore',
 };
-

@@ -37,11 +37,11 @@ describe.each(Object.entries(states))('in %s', (_, [files, earlier]) => {
         expect([dry, after]).toMatchObject([{ problem: { code: 'USAGE' } }, { problem: { code: 'USAGE' } }]);
         return;
       }
-      const warningsOf = ({ warnings }: Initialized) => warnings.filter((one) => one.startsWith(`${flag} had no effect`));
+      const warningsOf = ({ warnings }: Initialized) =>
+        warnings.filter((one) => one.startsWith(`${flag} had no effect`));
       expect(warningsOf(after)).toEqual(hasEffect(after) ? [] : [expect.stringMatching(/because .+\. \S/)]);
       expect(warningsOf(dry)).toEqual(warningsOf(after));
       expect(textsOf(dry)).toEqual(before ? textsOf(before) : ['', files['lockkeeper.yaml'] ?? '']);
     });
   });
 });
-

@@ -11,11 +11,15 @@ test('every flag of init has a row in the table that is tried in every state', (
   expect(Object.keys(uses).sort()).toEqual(flags.sort());
 });
 
-test.each([[[]], [['--ci', 'github']]])('--visibility changes the policy of an earlier init, with %j', async (others) => {
-  const top = scratchFolder();
-  git(top, 'init', '--initial-branch=main');
-  await init({ ...nextApp, ...drizzle }, top);
-  const policyAs = async (kind: string) => (await initAs({ flags: [...others, '--visibility', kind] }, {}, top)).policy;
-  expect(await policyAs('private')).toContain('commands: { failure_output: shown }');
-  expect(await policyAs('public')).toContain('commands: { failure_output: hidden }');
-});
+test.each([[[]], [['--ci', 'github']]])(
+  '--visibility changes the policy of an earlier init, with %j',
+  async (others) => {
+    const top = scratchFolder();
+    git(top, 'init', '--initial-branch=main');
+    await init({ ...nextApp, ...drizzle }, top);
+    const policyAs = async (kind: string) =>
+      (await initAs({ flags: [...others, '--visibility', kind] }, {}, top)).policy;
+    expect(await policyAs('private')).toContain('commands: { failure_output: shown }');
+    expect(await policyAs('public')).toContain('commands: { failure_output: hidden }');
+  },
+);

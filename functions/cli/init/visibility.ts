@@ -3,8 +3,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import { orUndefined } from '../../../shared/errors/error.ts';
 import type { Policy } from '../../../shared/model/config/policy.ts';
-import type { Answers } from './model/doubts.ts';
 import { type PolicyDraft, policyOfDraft, withPolicyValue } from './draft.ts';
+import type { Answers } from './model/doubts.ts';
 
 const path = ['environments', 'preview', 'commands', 'failure_output'];
 

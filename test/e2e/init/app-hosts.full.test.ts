@@ -23,27 +23,41 @@ it.each([
   ['fly', 'FLY_API_TOKEN', '/apps/shop-pr-1/secrets/DATABASE_URL', 'applied'],
   ['heroku', 'HEROKU_API_KEY', '/apps/shop-pr-1/config-vars', 'unchanged'],
   ['render', 'RENDER_API_KEY', '/env-vars/DATABASE_URL', 'applied'],
-] as const)('at %s, a pull request gets an app with its database, until it closes', async (host, token, path, again) => {
-  const written = await init(filesFor(host));
-  const plan = written.plan.replace('fill-in-the-neon-project-id', demo.neonProject).replaceAll(/fill-in-the-[a-z-]*[a-z]/g, 'shop');
-  const steps = [
-    { open: 'feat', files: drizzle, expect: { status: 'complete', warnings: [], lines: { deploy: 'applied' } } },
-    { push: true, expect: { lines: { migrate: 'unchanged', app: 'unchanged', deploy: 'applied' } } },
-    { edit: [{ 'neon.rotate': { branch: 'preview/pr-1' } }] },
-    // Heroku restarts an app when a variable changes.
-    { comment: '/lockkeeper retry', expect: { lines: { 'app-database-url': 'applied', deploy: again } } },
-    { close: true, expect: { status: 'complete', managed: 0, neon: [] } },
-  ];
-  const secrets = { [token]: `canary-${host}-3b9d`, PASSWORD_PREFIX: 'npg_' };
-  const scenario = { name: `The plan for ${host}`, plan: plan.replace('op: branch', 'op: branch\n    name: preview/${ctx.slug}'), policy: written.policy, secrets, steps };
-  const fixture = createFixture(cloud, scenarioSchema.parse(scenario));
-  await playOn(fixture);
+] as const)(
+  'at %s, a pull request gets an app with its database, until it closes',
+  async (host, token, path, again) => {
+    const written = await init(filesFor(host));
+    const plan = written.plan
+      .replace('fill-in-the-neon-project-id', demo.neonProject)
+      .replaceAll(/fill-in-the-[a-z-]*[a-z]/g, 'shop');
+    const steps = [
+      { open: 'feat', files: drizzle, expect: { status: 'complete', warnings: [], lines: { deploy: 'applied' } } },
+      { push: true, expect: { lines: { migrate: 'unchanged', app: 'unchanged', deploy: 'applied' } } },
+      { edit: [{ 'neon.rotate': { branch: 'preview/pr-1' } }] },
+      // Heroku restarts an app when a variable changes.
+      { comment: '/lockkeeper retry', expect: { lines: { 'app-database-url': 'applied', deploy: again } } },
+      { close: true, expect: { status: 'complete', managed: 0, neon: [] } },
+    ];
+    const secrets = { [token]: `canary-${host}-3b9d`, PASSWORD_PREFIX: 'npg_' };
+    const scenario = {
+      name: `The plan for ${host}`,
+      plan: plan.replace('op: branch', 'op: branch\n    name: preview/${ctx.slug}'),
+      policy: written.policy,
+      secrets,
+      steps,
+    };
+    const fixture = createFixture(cloud, scenarioSchema.parse(scenario));
+    await playOn(fixture);
 
-  const writes = fixture.house.sim.requests({ provider: 'rest' }).filter(({ method }) => method !== 'GET');
-  expect(JSON.stringify(writes.find((request) => request.path.endsWith(path)))).toContain('neon.tech');
-  expect(writes.at(-1)).toMatchObject({ method: 'DELETE', path: expect.stringMatching(/\/(apps\/shop-pr-1|services\/srv-\d+)$/) });
-  expect(written.each('depends_on')['deploy']).toEqual(['migrate', 'app-database-url']);
-});
+    const writes = fixture.house.sim.requests({ provider: 'rest' }).filter(({ method }) => method !== 'GET');
+    expect(JSON.stringify(writes.find((request) => request.path.endsWith(path)))).toContain('neon.tech');
+    expect(writes.at(-1)).toMatchObject({
+      method: 'DELETE',
+      path: expect.stringMatching(/\/(apps\/shop-pr-1|services\/srv-\d+)$/),
+    });
+    expect(written.each('depends_on')['deploy']).toEqual(['migrate', 'app-database-url']);
+  },
+);
 
 it.each(['fly', 'heroku', 'render'] as const)('the plan for %s applies with --sim on a long branch', async (host) => {
   const { write, commit, git, lockkeeper } = newRepository();

@@ -28,9 +28,9 @@ import {
 } from '../../init/adoptable.ts';
 import { addIgnore, createPlanFile, missingIgnore } from '../../init/create-files.ts';
 import { none } from '../../init/detect.ts';
-import type { AnswerName } from '../../init/model/doubts.ts';
 import { draftOf, withLines } from '../../init/draft.ts';
 import { editRows, extendFiles, policyWriteOf, replacePlan, writePolicy } from '../../init/extend-files.ts';
+import type { AnswerName } from '../../init/model/doubts.ts';
 import { type Asking, askForStarter, checkAnswers } from '../../init/questions.ts';
 import { stacksWithoutLines } from '../../init/stack-lines.ts';
 import { type Flags, type Outcome, unusedFlagWarnings } from '../../init/unused-flags.ts';

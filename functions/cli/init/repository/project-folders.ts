@@ -5,9 +5,9 @@ import { orUndefined } from '../../../../shared/errors/error.ts';
 import { foldersUp } from '../../../../shared/iac/checkout/tree.ts';
 import { isPlainMap, tryParseObject } from '../../../../shared/json/json-value.ts';
 import type { Answers, Doubt } from '../model/doubts.ts';
-import { sampleFolderOf, withoutSamples } from './sample-folders.ts';
 import { dotenvNames, isDotenvFile } from './dotenv-names.ts';
 import type { RepositoryFiles } from './repository-files.ts';
+import { sampleFolderOf, withoutSamples } from './sample-folders.ts';
 
 /** The folder that `init` runs in, or a package below it. It holds names from `.env` files, but no values. */
 export interface ProjectFolder extends ProjectFiles {

@@ -5,10 +5,12 @@ import {
   allAs,
   connectionRefusal,
   connectionVariables,
+  databaseRefusalIn,
   text,
   tlsNotes,
   variablesIn,
-  withNodeTls, databaseRefusalIn } from '../source/connection.ts';
+  withNodeTls,
+} from '../source/connection.ts';
 import { dotenvRefusal } from '../source/dotenv-override.ts';
 import { valuesOf, withDefinitions } from '../source/expressions.ts';
 import {
