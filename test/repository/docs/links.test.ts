@@ -79,8 +79,14 @@ test('the guides have at most 30,000 words', () => {
   expect(counts.reduce((sum, count) => sum + count)).toBeLessThanOrEqual(30_000);
 });
 
+test('the hand-written reference has at most 55,000 words, and no page over 5,000', () => {
+  const written = pages.filter((page) => page.startsWith('docs/reference/') && !textOf(page).startsWith('<!-- Generated'));
+  expect(written.filter((page) => wordCount(page) > 5_000)).toEqual([]);
+  expect(written.map(wordCount).reduce((sum, count) => sum + count)).toBeLessThanOrEqual(55_000);
+});
+
 test("of the users' pages, only the upgrade guide names an earlier version", () => {
-  const earlierVersion = /(?<![\d.])0\.[12]\.[0x](?!\.?\d)/;
+  const earlierVersion = /(?<![\d.])0\.[1-3]\.[0x](?!\.?\d)/;
   const naming = ['README.md', 'SECURITY.md', ...usersPages].filter((page) => earlierVersion.test(proseOf(page)));
   expect(naming).toEqual(['docs/guides/upgrade.md']);
 });

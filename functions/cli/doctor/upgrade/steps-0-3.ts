@@ -72,7 +72,7 @@ export const stepsTo03: readonly UpgradeStep[] = [
     advice: [
       'Review your rules. `allow` no longer covers an uncommitted edit of the plan file, and must include Helm hooks. `deny` and `review` on `update` now also match a recreated resource.',
     ],
-    page: 'docs/reference/approvals.md#what-allow-covers',
+    page: 'docs/reference/gates.md#what-allow-covers',
   },
   {
     id: 'rejection-holds',
@@ -110,7 +110,7 @@ export const stepsTo03: readonly UpgradeStep[] = [
         ({ after, windows, approvers, allowSelf }) => (after ?? windows) && approvers && !allowSelf,
       ),
     advice: ['Keep enough approvers: a hotfix needs one who wrote none of the unreleased changes.'],
-    page: 'docs/reference/approvals.md#hotfixes',
+    page: 'docs/reference/gates.md#hotfixes',
   },
   {
     id: 'replan-stacks',

@@ -85,7 +85,7 @@ export const stepsTo04: readonly UpgradeStep[] = [
     advice: [
       'Revert the change that you rolled back. A commit that still has it now needs a person’s approval, even after the hold is lifted.',
     ],
-    page: 'docs/reference/approvals.md#rolled-back-code',
+    page: 'docs/reference/gates.md#rolled-back-code',
   },
   {
     id: 'skipped-checks',
@@ -94,7 +94,7 @@ export const stepsTo04: readonly UpgradeStep[] = [
     advice: [
       'Make `wait_for_timeout` cover all of a commit’s CI. A skipped check now counts only once CI has finished, and not if a failure caused the skip.',
     ],
-    page: 'docs/reference/approvals.md#when-ci-has-finished',
+    page: 'docs/reference/gates.md#when-ci-has-finished',
   },
   {
     id: 'stack-options',
@@ -103,7 +103,7 @@ export const stepsTo04: readonly UpgradeStep[] = [
     advice: [
       'Expect one update: options, secrets and provider settings now count as changes, so the next release shows those that earlier releases did not record.',
     ],
-    page: 'docs/reference/stacks.md#what-counts-as-a-change',
+    page: 'docs/reference/terraform.md#what-counts-as-a-change',
   },
   {
     id: 'fail-on-drift',
