@@ -36,10 +36,14 @@ describe.runIf(isInstalled('actionlint') && isInstalled('shellcheck'))('actionli
   );
 
   it('needs no exception from shellcheck for the scripts that the release workflow runs', () => {
-    const { status, stdout } = spawnSync('shellcheck', ['infra/release/publish.sh', 'infra/release/require-night.sh'], {
-      cwd: root,
-      encoding: 'utf8',
-    });
+    const { status, stdout } = spawnSync(
+      'shellcheck',
+      ['.ci/npm', 'infra/release/publish.sh', 'infra/release/require-night.sh'],
+      {
+        cwd: root,
+        encoding: 'utf8',
+      },
+    );
     expect({ status, stdout }).toEqual({ status: 0, stdout: '' });
   });
 
