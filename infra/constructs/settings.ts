@@ -59,7 +59,7 @@ export const memorySizes = [512, 1024, 2048] as const;
 export type MemorySize = (typeof memorySizes)[number];
 export const [leastMemory, , fullMemory] = memorySizes;
 /** The most that Lambda gives a function in any account, in MB. */
-export const lambdaMaxMemory = 10_240;
+const lambdaMaxMemory = 10_240;
 
 /** The largest size within a cap, or undefined if no function fits. */
 export const memoryWithin = (cap: number): MemorySize | undefined => memorySizes.findLast((size) => size <= cap);

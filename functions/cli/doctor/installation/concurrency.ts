@@ -17,7 +17,7 @@ const spareNeeded = (hasConsole: boolean): number => (hasConsole ? 19 : 15);
 const requestQuota = (needed: number): string =>
   `Request more “Concurrent executions”: \`aws service-quotas request-service-quota-increase --service-code lambda --quota-code L-B99A9384 --desired-value ${Math.max(1001, needed)}\`.`;
 
-export interface ConcurrencySettings {
+interface ConcurrencySettings {
   readonly parameters: Readonly<Record<string, string>>;
   readonly hasConsole: boolean;
 }
