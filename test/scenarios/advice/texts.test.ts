@@ -43,6 +43,8 @@ const values: Record<string, string | true> = {
     'line-concurrency': '5',
     'max-function-memory': '512',
     ci: 'github',
+    'ci-source': 'acme/lockkeeper@abc1234',
+    'from-version': '0.3.0',
     'database-variable': 'DB',
     production: 'migrate,promote',
     plan: 'new.yaml',

@@ -10,6 +10,7 @@ export interface UpgradeStep {
   readonly cause: (team: Team) => Cause;
   /** The cause is gone once the step is done. Such a step is listed whatever version the team comes from. */
   readonly isVerifiable?: true;
+  /** `doctor` gives an `init` step the team's own CI host. */
   readonly advice: Advice;
   /** The section of the manual that explains it. */
   readonly page?: string;

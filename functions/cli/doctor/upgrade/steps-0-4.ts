@@ -31,7 +31,7 @@ export const stepsTo04: readonly UpgradeStep[] = [
     advice: [
       {
         verb: 'init',
-        flags: { ci: { blank: 'host' } },
+        flags: { ci: 'github' },
         to: 'get the jobs that wait for the soak and repeat its `verify` lines',
       },
       'On GitHub, then move the wait timer from `lockkeeper-<environment>-plan` to `lockkeeper-<environment>-soak`, where it delays no rollback.',

@@ -10,7 +10,7 @@ export const stepsByVersion: ReadonlyMap<string, readonly UpgradeStep[]> = new M
   ['0.4.0', stepsTo04],
 ]);
 
-const source = { ci: { blank: 'host' }, 'ci-source': { blank: 'source' } } as const;
+const source = { ci: 'github', 'ci-source': { blank: 'source' } } as const;
 
 /** What every upgrade needs. */
 export const updateSteps: readonly UpgradeStep[] = [
