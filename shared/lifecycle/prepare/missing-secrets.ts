@@ -24,7 +24,7 @@ import type { PhaseLine } from '../../store/runs/phase.ts';
 import { readOnlyGuard } from '../control/poll-deployment.ts';
 
 /** A credential or secret that a line cannot run without. */
-export interface MissingSecret {
+interface MissingSecret {
   readonly line: string;
   /** The variable, or else the address in a secret store. */
   readonly name: string;

@@ -122,4 +122,10 @@ export const allowedDifferences: readonly AllowedDifference[] = [
     fields: ['checks.*'],
     reason: 'A preview that lacks an output must not look complete. A neutral check still passes as a required one.',
   },
+  {
+    release: '0.3.0',
+    steps: { 'secrets/unresolved-later.yaml': [1] },
+    fields: ['writes', '*[callback]*'],
+    reason: 'The run fails with the same code, but before it creates what it would only delete again.',
+  },
 ];
