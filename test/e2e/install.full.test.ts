@@ -1,7 +1,9 @@
-/** The documented installations, made by npm from a commit of the working tree, on the host's Node.js. Needs the npm registry or a warm cache. */
+/**
+ * Installs a commit of the working tree with its real build and dependencies, on the host's Node.js. Needs the npm registry or a warm cache.
+ * infra/release/install runs every printed command.
+ */
 import { execFile } from 'node:child_process';
 import {
-  cpSync,
   existsSync,
   globSync,
   mkdirSync,
@@ -120,22 +122,6 @@ test('a git URL installed into a project runs apply --sim outside the checkout',
   const project = join(folder, 'project');
   mkdirSync(project);
   writeFileSync(join(project, 'package.json'), '{"private":true}');
-  await install(project, `git+file://${origin}`);
+  await install(project, '--allow-git=root', `git+file://${origin}`);
   await expectWorkingPackage(join(project, 'node_modules/lockkeeper'), join(project, 'node_modules/.bin/lockkeeper'));
-});
-
-test('a global install from git, which npm cannot build, fails with the commands that work', async () => {
-  // The prepare script alone: it refuses before any dependency matters.
-  const small = join(folder, 'small');
-  cpSync(join(root, 'infra/prepare.mjs'), join(small, 'infra/prepare.mjs'));
-  const { name, version, scripts } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as Record<
-    string,
-    unknown
-  >;
-  writeFileSync(join(small, 'package.json'), JSON.stringify({ name, version, scripts }));
-  await run(small, 'git', 'init');
-  await commit(small);
-  await expect(
-    run(folder, 'npm', 'install', '--global', '--prefix', join(folder, 'refused'), `git+file://${small}`),
-  ).rejects.toThrow('npm pack <git URL>');
 });

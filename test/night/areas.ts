@@ -92,6 +92,7 @@ export const areas = {
       'shared/{adapters/{kit.ts,aws/**,definition/**},platform/aws/**}',
       'test/live/**',
       '{adapters.ts,cdk.json,tsconfig.adapter.json}',
+      'docs/guides/install.md',
     ],
   },
   mutants: {

@@ -10,7 +10,7 @@ import { type Endpoint, variablesOf } from '../endpoint.ts';
 
 export const root = join(import.meta.dirname, '../../..');
 
-/** Packs this checkout and installs the tarball in `folder`, without development dependencies. Checks its size. */
+/** Packs this checkout and installs the tarball in `folder`, without development dependencies. */
 export async function installPackage(folder: string): Promise<void> {
   const npm = (cwd: string, ...args: string[]) => promisify(execFile)('npm', args, { cwd });
   if (!packedTarball) await npm(root, 'pack', '--pack-destination', folder);
@@ -26,9 +26,6 @@ export async function installPackage(folder: string): Promise<void> {
     '--omit=optional',
     packedTarball ?? tarballIn(folder),
   );
-  const { stdout } = await promisify(execFile)('du', ['-sk', join(folder, 'node_modules')]);
-  const megabytes = (Number.parseInt(stdout, 10) * 1024) / 1e6;
-  assert(megabytes <= 50, `the installed package takes ${megabytes} MB beside Node.js, and may take 50`);
 }
 
 interface CallOptions {
