@@ -59,7 +59,7 @@ function disputeDoubt(deployments: readonly Deployment[], rivals: Detected['foun
   return {
     saw: `No line was written for ${titles}: the files point to several hosts, ${signs}.`,
     remedy: hostAdvice([...new Set(deployments.map(({ host }) => host.id))]),
-    question: { text: `The files point to ${signs}. Who hosts the app's previews?`, accepts: ids, answer: withHost },
+    query: { text: `The files point to ${signs}. Who hosts the app's previews?`, accepts: ids, answer: withHost },
   };
 }
 
@@ -85,7 +85,7 @@ export function missingHostDoubt({ procfiles, migrations }: Detected, hasDatabas
     {
       saw: `${hasDatabase ? sharedDatabaseText : 'No line deploys your app.'}${seen}`,
       remedy: `${hostAdvice(hostNames.filter((name) => name !== none))}${elsewhere}`,
-      question: { text: `${seen} Who hosts the app's previews?`.trim(), accepts: hostNames, answer: withHost },
+      query: { text: `${seen} Who hosts the app's previews?`.trim(), accepts: hostNames, answer: withHost },
     },
   ];
 }

@@ -145,7 +145,7 @@ function findProviders(
       .map(({ starter: { id, title, product }, evidence }) => ({
         saw: `No line was written for ${title} (${listOf(evidence)}): nothing shows that the project uses ${product?.name}.`,
         remedy: `If it does, ${product?.remedy}`,
-        question: yesOrNo(`Does the project use ${product?.name}?`, id),
+        query: yesOrNo(`Does the project use ${product?.name}?`, id),
       })),
   };
 }

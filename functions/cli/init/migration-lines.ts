@@ -97,7 +97,7 @@ const noBranch = [
 export function migrationDoubt(migration: Migration): Doubt {
   const { refusal } = migration.tool;
   const [why, ...advice] = refusal ? reasons[refusal] : noBranch;
-  const question: Doubt['question'] = {
+  const query: Doubt['query'] = {
     text: `Which variable gives ${titleOf(migration)} its connection string?`,
     accepts: { test: (name) => variableName.test(name), retry: 'Type a name such as DATABASE_URL.' },
     answer: (answers, databaseVariable) => ({ ...answers, databaseVariable }),
@@ -105,7 +105,7 @@ export function migrationDoubt(migration: Migration): Doubt {
   return {
     saw: `No migration line was written for ${titleOf(migration)}: ${why}`,
     remedy: say(anyReader, ...advice),
-    ...(lacksVariable(migration) && { question }),
+    ...(lacksVariable(migration) && { query }),
   };
 }
 

@@ -176,7 +176,7 @@ function stackDoubt(stack: Omit<PlacedStack, 'environment'>, why: string, previe
     remedy:
       "To release it, copy its line from the plan's last comment to `changes`, and name an environment that has `stacks` in the policy. For previews, give it a workspace, stack or namespace with `${ctx.slug}`.",
     line: flowText(lineOf({ ...stack, environment: 'NAME' }, undefined)),
-    question: {
+    query: {
       text: `Which environment is ${shown} released to, after a merge?`,
       accepts: {
         test: (typed) => /^[a-z][a-z0-9]{0,30}$/.test(typed) && isLasting(typed),

@@ -21,10 +21,10 @@ export interface Doubt {
   /** The line to add, in flow style. */
   readonly line?: string;
   /** Absent if no answer would let `init` add it. */
-  readonly question?: Question;
+  readonly query?: Query;
 }
 
-interface Question {
+interface Query {
   readonly text: string;
   /** The possible answers, or a test of a name and the words that ask for a valid one. */
   readonly accepts: readonly string[] | { test(typed: string): boolean; readonly retry: string };
@@ -33,10 +33,10 @@ interface Question {
 
 /** An `answer` that records what was typed. */
 export const settles =
-  (subject: string): Question['answer'] =>
+  (subject: string): Query['answer'] =>
   (answers, typed) => ({ ...answers, settled: new Map(answers.settled).set(subject, typed) });
 
-export const yesOrNo = (text: string, subject: string): Question => ({
+export const yesOrNo = (text: string, subject: string): Query => ({
   text,
   accepts: ['yes', 'no'],
   answer: settles(subject),
@@ -53,18 +53,18 @@ export async function settle(
   let answers = start;
   for (let before: Answers | undefined; before !== answers;) {
     before = answers;
-    for (const { question } of await find(answers)) {
-      if (!question || asked.has(question.text)) continue;
-      asked.add(question.text);
-      const typed = await ask(question, prompt);
-      if (typed !== undefined) answers = question.answer(answers, typed);
+    for (const { query } of await find(answers)) {
+      if (!query || asked.has(query.text)) continue;
+      asked.add(query.text);
+      const typed = await ask(query, prompt);
+      if (typed !== undefined) answers = query.answer(answers, typed);
     }
   }
   return answers;
 }
 
 /** Undefined if the user skips it. */
-async function ask({ text, accepts }: Question, prompt: Prompt): Promise<string | undefined> {
+async function ask({ text, accepts }: Query, prompt: Prompt): Promise<string | undefined> {
   const choices = 'test' in accepts ? '' : ` (${accepts.join(', ')})`;
   let words = plain(text, text.length);
   for (;;) {

@@ -31,7 +31,7 @@ export function withoutSamples(
     doubts.push({
       saw: `No line was written for ${listOf(own)}: the ${kind} in ${folder} may be samples.`,
       remedy: 'If you release them, add their lines, or delete this plan and run the command again in a terminal.',
-      question: yesOrNo(`Do you release the ${kind} in ${folder}?`, subjectOf(kind, folder)),
+      query: yesOrNo(`Do you release the ${kind} in ${folder}?`, subjectOf(kind, folder)),
     });
   }
   return { kept, doubts };
