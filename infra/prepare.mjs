@@ -11,7 +11,7 @@ const isHere = (path) => path !== undefined && existsSync(path) && realpathSync(
 // npm passes --global on to the install in its temporary clone, which then gets no build tools and is linked in place of the package.
 if (env._PACOTE_NO_PREPARE_ && (env.npm_config_global === 'true' || env.npm_config_location === 'global')) {
   console.error(
-    'npm cannot build a git dependency during a global install. Run `npm pack --allow-git=root <git URL>`, then `npm install -g ./lockkeeper-*.tgz`.',
+    'npm cannot build a git dependency during a global install. Run `npm pack --allow-git=all <git URL>`, then `npm install -g ./lockkeeper-*.tgz`.',
   );
   process.exit(1);
 }

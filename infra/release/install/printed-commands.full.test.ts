@@ -111,7 +111,7 @@ describe.runIf([pinnedGh, pinnedNpm(10), pinnedNpm(12)].every(isInstalled))('on 
 
   it('npm 10 cannot build a git URL in a global install, and says what to run instead', async () => {
     const installing = shellOf(10).run(`npm install --global ${gitUrl()}`, project());
-    await expect(installing).rejects.toThrow('npm pack --allow-git=root <git URL>');
+    await expect(installing).rejects.toThrow('npm pack --allow-git=all <git URL>');
   });
 
   it('npm 12 builds a git URL in a global install', () =>
