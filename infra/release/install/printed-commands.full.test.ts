@@ -88,10 +88,11 @@ describe.runIf([pinnedGh, pinnedNpm(10), pinnedNpm(12)].every(isInstalled))('on 
     if (verb === 'pack') await shell.run(`npm install --global ${tarballIn(cwd)}`, cwd);
     if (verb === 'pack' || isGlobal) return expectToWork(shell, 'lockkeeper');
     if (!spec) return expectToWork(shell, join(cwd, manifest.bin.lockkeeper));
+    if (!spec.includes('lockkeeper'))
+      return expect(await shell.run(`node -p 'typeof require("${spec}")'`, cwd)).toBe('object\n');
     // A colleague's install, from the committed files.
     await shell.run('npm ci', cwd, { npm_config_cache: join(shell.home, 'other-cache') });
-    if (spec.includes('lockkeeper')) return expectToWork(shell, join(cwd, 'node_modules/.bin/lockkeeper'));
-    expect(await shell.run(`node -p 'typeof require("${spec}")'`, cwd)).toBe('object\n');
+    await expectToWork(shell, join(cwd, 'node_modules/.bin/lockkeeper'));
   }
 
   it.each(downloads)('gh downloads files that pass each printed check', async ({ command }) => {
@@ -145,7 +146,7 @@ describe.runIf([pinnedGh, pinnedNpm(10), pinnedNpm(12)].every(isInstalled))('on 
     it('installs only the run-time packages for an Action that is not prebuilt', async () => {
       const [shell, cwd] = [shellOf(major), checkout()];
       // Keeps the Action from finding the npm beside this Node.js.
-      const script = `process.execPath = '/none/node';
+      const script = `process.execPath = '${join(shell.home, 'bin/node')}';
         const { installDependencies } = require('${join(root, 'functions/cli/action/install.ts')}');
         console.log(installDependencies('.') ?? 'installed')`;
       expect(await shell.run('node -e "$SCRIPT"', cwd, { SCRIPT: script })).toMatch(/^installed$/m);
