@@ -42,7 +42,8 @@ export function serveDependencies(scratch: string): RequestListener {
       .split('/-/');
     const folders = foldersOf(name);
     const folder = folders.find((one) => manifestIn(one).version === version);
-    if (folder) return void response.end(tarballs.getOrInsertComputed(folder, pack));
+    if (folder && !tarballs.has(folder)) tarballs.set(folder, pack(folder));
+    if (folder) return void response.end(tarballs.get(folder));
     if (folders.length === 0) return void response.writeHead(404).end('{}');
     const versions = folders.map(manifestIn).map((one) => {
       const dist = { tarball: `http://${headers.host}/${name}/-/${one.version}.tgz` };
