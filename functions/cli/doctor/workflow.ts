@@ -8,15 +8,19 @@ import { workflowText } from '../github-settings/workflow-needs.ts';
 import { sourceIfUnedited, versionThatWrote, withChecksum } from '../init/ci/checksum.ts';
 import { github } from '../init/ci/github.ts';
 import { gitlab } from '../init/ci/gitlab.ts';
+import { usesInputs } from '../init/ci/gitlab-fields.ts';
 import { includeIn, mainPath } from '../init/ci/gitlab-include.ts';
 import { pipelineOf } from '../init/ci/pipeline.ts';
-import { readProject } from '../init/ci/project.ts';
+import { projectHostOf, readProject } from '../init/ci/project.ts';
+import { placeholderIn } from '../init/ci/source.ts';
 import { type Finding, passed, warning } from './report.ts';
 
 export interface Workflow {
   readonly host: 'github' | 'gitlab';
   readonly path: string;
   readonly text: string;
+  /** What `init` would write today. */
+  readonly fresh: string;
   /** Undefined if the file does not tell. */
   readonly writtenBy: string | undefined;
   readonly isFromThisVersion: boolean;
@@ -39,11 +43,11 @@ export async function readWorkflow(cwd: string): Promise<Workflow | undefined> {
   const text = workflowText(cwd, path).replaceAll('\r\n', '\n');
   const source = sourceIfUnedited(text);
   // Other checks report a plan or policy from which no workflow can be made.
-  const fresh = await generate(cwd, host, source ?? '').catch(() => text);
+  const fresh = await generate(cwd, host, text, source ?? '').catch(() => text);
   const writtenBy = versionThatWrote(text);
   const jobs = jobsOf(text);
   return {
-    ...{ host, path, text, writtenBy },
+    ...{ host, path, text, fresh, writtenBy },
     isFromThisVersion: writtenBy === productVersion,
     isEdited: source === undefined,
     isCurrent: text === fresh,
@@ -51,8 +55,9 @@ export async function readWorkflow(cwd: string): Promise<Workflow | undefined> {
   };
 }
 
-async function generate(cwd: string, name: Workflow['host'], source: string): Promise<string> {
-  const host = name === 'github' ? github : gitlab(includeIn(workflowText(cwd, mainPath)).stage);
+async function generate(cwd: string, name: Workflow['host'], current: string, source: string): Promise<string> {
+  const hasInputs = usesInputs(await projectHostOf(cwd), current);
+  const host = name === 'github' ? github : gitlab(includeIn(workflowText(cwd, mainPath)).stage, hasInputs);
   return withChecksum(host.text(pipelineOf(await readProject(cwd, undefined, {})), source));
 }
 
@@ -66,6 +71,9 @@ function jobsOf(text: string): string[] {
 export function gitlabFindings(workflow: Workflow | undefined): Finding[] {
   if (!workflow) return [];
   const check = 'workflow file';
+  const placeholder = placeholderIn(workflow.text);
+  if (placeholder)
+    return [warning(check, `still uses ${placeholder}`, 'Replace that with your hosted copy of Lockkeeper.')];
   if (workflow.isEdited)
     return [
       warning(check, 'edited or written by an older version, so its jobs were not checked', {

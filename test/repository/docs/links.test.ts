@@ -80,7 +80,9 @@ test('the guides have at most 30,000 words', () => {
 });
 
 test('the hand-written reference has at most 55,000 words, and no page over 5,000', () => {
-  const written = pages.filter((page) => page.startsWith('docs/reference/') && !textOf(page).startsWith('<!-- Generated'));
+  const written = pages.filter(
+    (page) => page.startsWith('docs/reference/') && !textOf(page).startsWith('<!-- Generated'),
+  );
   expect(written.filter((page) => wordCount(page) > 5_000)).toEqual([]);
   expect(written.map(wordCount).reduce((sum, count) => sum + count)).toBeLessThanOrEqual(55_000);
 });

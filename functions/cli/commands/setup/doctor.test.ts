@@ -103,11 +103,14 @@ describe('with a workflow', () => {
       expect.arrayContaining(['ok state database: not checked', 'ok workflow file: up to date']),
     );
     const path = join(folder, '.gitlab/lockkeeper.yml');
-    writeFileSync(path, readFileSync(path, 'utf8').replace(/^# Version: .*\n/m, ''));
+    writeFileSync(path, readFileSync(path, 'utf8').replaceAll(/^# Version: .*\n| --allow-\w+=all/gm, ''));
 
     expect((await run('doctor')).document['upgrade']).toMatchObject({
       from: '0.3.0',
-      steps: [{ id: 'update-edited-workflow', remedy: expect.stringContaining('init --ci gitlab --ci-source') }],
+      steps: [
+        { id: 'update-edited-workflow', remedy: expect.stringContaining('init --ci gitlab --ci-source') },
+        { id: 'gitlab-npm' },
+      ],
     });
   });
 

@@ -33,9 +33,9 @@ export function originOf({ deployedVersion, hasFirstFolder, runs, workflow }: Te
   if (!oldest) return ofWorkflow;
   const version = versionOf(oldest);
   if (!isBefore(version, productVersion)) return undefined;
-  if (oldest.createdBy) return { version, evidence: `${version} made the last release to ${oldest.environment}.` };
+  if (oldest.createdBy) return { version, evidence: `The last release to ${oldest.environment} used ${version}.` };
   if (ofWorkflow && isBefore(ofWorkflow.version, version)) return ofWorkflow;
-  const evidence = `${version} or an earlier version made the last release to ${oldest.environment}.`;
+  const evidence = `The last release to ${oldest.environment} used ${version} or an earlier version.`;
   return { version, evidence, mayBeOlder: true };
 }
 

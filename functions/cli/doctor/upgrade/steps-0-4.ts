@@ -7,8 +7,18 @@ import type { Plan } from '../../../../shared/model/config/plan.ts';
 import { traitsOf } from '../../../../shared/model/run/purpose/purpose-traits.ts';
 import { activateLines } from '../../../../shared/plan/activate.ts';
 import { placeholderRelease } from '../../checkout/release.ts';
+import { commandInput, inputReference } from '../../ci/workflow-names.ts';
 import type { UpgradeStep } from './step.ts';
-import { environmentsWhere, hasAllowRule, hasLineIn, isOfKind, linesWhere, named } from './team.ts';
+import {
+  type Cause,
+  environmentsWhere,
+  hasAllowRule,
+  hasLineIn,
+  isOfKind,
+  linesWhere,
+  named,
+  type Team,
+} from './team.ts';
 
 function unorderedLines(plan: Plan): string[] {
   const environments = plan.environments.flatMap((name) => {
@@ -18,7 +28,50 @@ function unorderedLines(plan: Plan): string[] {
   return findMissingOrder({ registry }, plan, environments).map(({ code }) => code);
 }
 
+/** GitLab's file, if only a new one has this text. */
+const gitlabFileWithout = ({ workflow }: Team, text: string): Cause =>
+  workflow?.host === 'gitlab' && workflow.fresh.includes(text) && !workflow.text.includes(text)
+    ? workflow.path
+    : undefined;
+
+const onGitlab = { verb: 'init', flags: { ci: 'gitlab' } } as const;
+
 export const stepsTo04: readonly UpgradeStep[] = [
+  {
+    id: 'gitlab-source',
+    concerns: 'GitLab jobs that install Lockkeeper from github.com',
+    cause: ({ workflow }) =>
+      /LOCKKEEPER_PACKAGE: *"?git\+https:\/\/github\.com\//.test(workflow?.text ?? '') ? workflow?.path : undefined,
+    advice: [
+      'Check who owns the repository in `LOCKKEEPER_PACKAGE`, because its code gets production’s secrets. A source without a host always meant github.com, not your GitLab.',
+    ],
+  },
+  {
+    id: 'gitlab-npm',
+    concerns: 'GitLab jobs without `--allow-remote`',
+    isVerifiable: true,
+    cause: (team) => gitlabFileWithout(team, '--allow-remote'),
+    advice: [{ ...onGitlab, to: 'keep the jobs working with npm 12, which refuses to install from a URL' }],
+  },
+  {
+    id: 'gitlab-timeout',
+    concerns: 'GitLab jobs without `timeout`, and a command, stack or `wait_for`',
+    isVerifiable: true,
+    cause: (team) =>
+      (linesWhere(team, (line) => isOfKind(line, 'command', 'stack')) ??
+        environmentsWhere(team, ({ waitFor }) => waitFor)) &&
+      gitlabFileWithout(team, ' timeout: '),
+    advice: [
+      'By default, GitLab ends a job after an hour, even during an apply.',
+      { ...onGitlab, to: 'give each job a time limit that fits your plans' },
+    ],
+  },
+  {
+    id: 'gitlab-inputs',
+    concerns: 'Manual jobs without inputs, on GitLab.com',
+    cause: (team) => gitlabFileWithout(team, inputReference(commandInput)),
+    advice: [{ ...onGitlab, when: 'If your group allows no pipeline variables', to: 'give the manual jobs inputs' }],
+  },
   {
     id: 'soak-jobs',
     concerns: 'A soak, and a generated workflow',

@@ -5,6 +5,7 @@ import type { Run } from '../../../../shared/model/run/run.ts';
 import { decodeRun } from '../../../../shared/model/run/run-codec.ts';
 import { readPlan } from '../../../../shared/plan/read/read.ts';
 import { readPolicy } from '../../../../shared/policy/read/read.ts';
+import { commandInput, inputReference } from '../../ci/workflow-names.ts';
 import type { Workflow } from '../workflow.ts';
 import { originOf } from './origin.ts';
 import { stepsByVersion, updateSteps } from './steps.ts';
@@ -28,7 +29,14 @@ function teamOf({ lines = [], production = {}, preview = {}, workflow, ...rest }
   const settings = { version: 1, events, environments: { preview, staging: { protected: true }, production } };
   const read = readPolicy(JSON.stringify(settings), 'lockkeeper.yaml');
   if (!plan || !read.policy) throw new Error(JSON.stringify([...problems, ...read.problems]));
-  const current = { host: 'github', path: 'lockkeeper.yml', text: '', writtenBy: '0.4.0', missingJobs: [] } as const;
+  const current = {
+    host: 'github',
+    path: 'lockkeeper.yml',
+    text: '',
+    fresh: '',
+    writtenBy: '0.4.0',
+    missingJobs: [],
+  } as const;
   return {
     ...{ mode: workflow ? 'postgres' : 'folder', runs: [], variables: {}, ...rest },
     policy: read.policy,
@@ -67,6 +75,9 @@ const ignore = { drift: { ignore: [{ line: 'net', reason: 'noise' }] } };
 const plugin = { variables: { LOCKKEEPER_PLUGINS: './shop.mjs' } };
 const waitFor = (more: object = {}) => ({ wait_for: [{ name: 'test', ...more }] });
 
+const gitlabFile = (text: string, fresh = text) => ({ workflow: { host: 'gitlab', text, fresh } }) as const;
+const input = inputReference(commandInput);
+
 /** For each step: a team that needs it, and the nearest team that does not. */
 const cases: Record<string, readonly [Setup, Setup]> = {
   'update-workflow': [{ workflow: { isCurrent: false } }, { workflow: {} }],
@@ -74,6 +85,13 @@ const cases: Record<string, readonly [Setup, Setup]> = {
     { workflow: { isEdited: true, isFromThisVersion: false } },
     { workflow: { isEdited: true } },
   ],
+  'gitlab-source': [
+    gitlabFile('LOCKKEEPER_PACKAGE: git+https://github.com/shop/lockkeeper.git#v1'),
+    gitlabFile('LOCKKEEPER_PACKAGE: git+https://gitlab.example.test/shop/lockkeeper.git#v1'),
+  ],
+  'gitlab-npm': [gitlabFile('', '--allow-remote=all'), gitlabFile('--allow-remote=all')],
+  'gitlab-timeout': [{ lines: [command()], ...gitlabFile('', '  timeout: 3h') }, gitlabFile('', '  timeout: 3h')],
+  'gitlab-inputs': [gitlabFile('', input), gitlabFile('')],
   'soak-jobs': [{ workflow: { missingJobs: ['soak-production'] } }, { workflow: { missingJobs: ['drift-staging'] } }],
   'migration-order': [{ lines: [migration, deploy()] }, { lines: [migration, deploy({ depends_on: ['job'] })] }],
   'console-buttons': [
