@@ -15,7 +15,7 @@ export const secrets = {
   stageOnly: 'canary-stage-only-token',
 } as const;
 
-export interface Upload {
+interface Upload {
   readonly version: string;
   readonly tag: string;
   readonly manifest: object;
