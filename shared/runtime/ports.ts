@@ -100,6 +100,8 @@ export interface Ports extends WorkerPorts {
   readonly receivers?: ReceiverNetwork;
   /** The page of the CI job that this process runs in. */
   readonly jobUrl?: string | undefined;
+  /** This CI job does not wait for events. Another job, which may have other secrets, resumes a run that does. */
+  readonly resumesInOtherJob?: true;
   /** The installation's name, shown in suggested commands. */
   readonly installation?: string;
   /** The address of the installation's console, ending with a slash. Absent if it has none. */

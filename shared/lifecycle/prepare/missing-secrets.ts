@@ -31,12 +31,12 @@ interface MissingSecret {
   readonly isVariable: boolean;
   /** What the line's job would report. */
   readonly problem: Problem;
-  /** The run pauses before this line, and an earlier line may supply the value meanwhile. */
+  /** The run pauses before this line, and the value may be there when it resumes. */
   readonly mayArrive: boolean;
 }
 
 type Lack = Pick<MissingSecret, 'name' | 'isVariable' | 'problem'>;
-type CheckPorts = Pick<Ports, 'registry' | 'bindOp' | 'mode' | 'simulated' | 'redactor'>;
+type CheckPorts = Pick<Ports, 'registry' | 'bindOp' | 'mode' | 'simulated' | 'redactor' | 'resumesInOtherJob'>;
 
 /** In the order of the lines, and for each line in the order in which its job would notice them. Sends no request. */
 export function findMissingSecrets(
@@ -107,16 +107,18 @@ function unusableCredentials(ports: CheckPorts, run: Run, spec: LineSpec, { cred
 function mayArrive(ports: CheckPorts, lack: Lack, spec: LineSpec, specs: ReadonlyMap<string, LineSpec>): boolean {
   const earlier = spec.verifies ? [...specs.values()].filter((one) => one !== spec) : ancestorsOf(spec, specs);
   if (earlier.some((one) => lineTraitsOf(opOf(ports, one)).isByHand)) return true;
-  // No line can change the variables of the process that runs it.
-  if (lack.isVariable && modeOf(ports).readsCheckout) return false;
   const awaitsEvent = ({ params }: LineSpec): boolean =>
     outputsIn(params).some(({ line, output }) => {
       const source = specs.get(line);
       return source && declaredOutputs(opOf(ports, source), source.params)[output]?.available === 'external';
     });
+  if (![...earlier, spec].some(awaitsEvent)) return false;
+  if (ports.resumesInOtherJob) return true;
+  // No line can change the variables of the process that runs it.
+  if (lack.isVariable && modeOf(ports).readsCheckout) return false;
   const mayStore = (one: LineSpec): boolean =>
     one.adapter === 'http' || (lineTraitsOf(opOf(ports, one)).runsFiles && !('migrations' in one.params));
-  return earlier.some(mayStore) && [...earlier, spec].some(awaitsEvent);
+  return earlier.some(mayStore);
 }
 
 function ancestorsOf({ needs }: LineSpec, specs: ReadonlyMap<string, LineSpec>): LineSpec[] {

@@ -37,6 +37,8 @@ export interface PortOptions {
   readonly sim: boolean;
   /** From `--memory`, in bytes. */
   readonly memory?: number | undefined;
+  /** From `--wait`. */
+  readonly wait?: boolean | undefined;
   /** Set if the state is in PostgreSQL. */
   readonly postgres?: PostgresPlace & { readonly keys: Keys };
   /** Set if the store is the review role's copy of the state at `url`, in the SQLite `file`. */
@@ -52,7 +54,7 @@ interface JobPorts {
 /** The composition root of local runs. It loads no AWS SDK. */
 export async function openJobPorts(
   store: LocalStore,
-  { folder, gitFolder, sim, postgres, review, memory }: PortOptions,
+  { folder, gitFolder, sim, postgres, review, memory, wait }: PortOptions,
   context: Context,
 ): Promise<JobPorts> {
   const database = postgres ?? review;
@@ -106,6 +108,7 @@ export async function openJobPorts(
     variable: (name) => variables[name],
     workingPolicy: () => policyInWorkingTree(gitFolder),
     jobUrl: jobUser(context.environment).ci?.job,
+    ...(inCi(context.environment) && !wait && { resumesInOtherJob: true }),
     ...(sim ? { simulated: true } : { receivers: localReceivers({ codeHost }, transport) }),
   };
   return {
