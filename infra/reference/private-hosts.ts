@@ -38,7 +38,7 @@ export const privateHostsSection = (): string =>
       '- No range opens a link-local or cloud metadata address, an IPv6 form of one, or a multicast, documentation or reserved address.',
       '- Credentials and `ca_file` need `https://`. For plain `http://`, write the port, as in `status.corp.example:80`.',
       '- Removals need the entry too, so keep it until the host’s resources are gone. While the policy is invalid, they fail.',
-      '- With `HTTPS_PROXY`, the runner resolves the name and gives the proxy the checked address. To connect directly, add the name to `NO_PROXY`.',
+      '- With `HTTPS_PROXY`, Lockkeeper resolves the name and gives the proxy the checked address. To connect directly, add the name to `NO_PROXY`.',
       '- A [secret store](secrets.md#external-stores) needs no entry, because no plan can choose its server. If the environment lists the server of `vault://` or `infisical://`, lookups use that entry’s addresses and authority, and fail for an unmerged plan of a protected environment.',
       '- Stacks, commands and the `op` and `doppler` programs make their own connections, which this key does not limit.',
     ].join('\n'),

@@ -3,11 +3,11 @@ import { lineOfProblem } from '../../errors/details.ts';
 import { type Problem, withAdvice } from '../../errors/error.ts';
 import type { ActiveLine } from '../../model/config/plan.ts';
 import { modeOf } from '../../model/run/mode.ts';
-import { withoutRemedy } from '../../policy/authorize/authorize-lines.ts';
 import { policyDenials } from '../../policy/authorize/denials.ts';
 import { policyPath } from '../../policy/policy.ts';
 import { readPolicy } from '../../policy/read/read.ts';
 import type { Ports } from '../../runtime/ports.ts';
+import { quoted } from '../../text/quoted.ts';
 import { isSameFile } from './policy-changed.ts';
 
 /** Where an unmerged change to the policy already allows a denied line, advises to merge it instead of making it. */
@@ -30,9 +30,9 @@ export async function withMergeAdvice(
   const branch = repository.defaultBranch;
   const steps = modeOf(ports).readsCheckout ? `Commit it, merge it into ${branch} and push` : `Merge it into ${branch}`;
   const advice = `Your ${policyPath} already allows this, but runs read the one on ${branch}. ${steps}, then run again.`;
-  return denied.map((problem) =>
-    stillDenied.has(lineOfProblem(problem))
-      ? problem
-      : withAdvice({ ...problem, message: withoutRemedy(problem.message) }, advice),
-  );
+  return [...Map.groupBy(denied, lineOfProblem)].flatMap(([line, problems]) => {
+    if (line === undefined || stillDenied.has(line)) return problems;
+    const message = `line ${quoted(line)}: the policy on ${branch} does not allow it in ${quoted(environment)}`;
+    return withAdvice({ ...(problems[0] as Problem), message }, advice);
+  });
 }

@@ -65,9 +65,6 @@ export function authorizeLines(
   );
 }
 
-/** A denial's message without its last clause, which says what to add to the policy. */
-export const withoutRemedy = (message: string): string => message.replace(/; (?:add it to|set|see) [^;]*$/, '');
-
 export const isSecretAllowed = (policy: Policy, environment: string, reference: string): boolean =>
   deniedSecrets({ secrets: [reference] }, { ...environmentPolicy(policy, environment), environment, called: () => '' })
     .length === 0;

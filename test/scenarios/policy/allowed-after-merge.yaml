@@ -9,5 +9,5 @@ steps:
     expect:
       status: failed
       ran: []
-      problem: { code: POLICY_DENIED, says: [commands may not be run, "!environments.preview.commands"] }
+      problem: { code: POLICY_DENIED, says: [policy on main does not allow it, "!environments.preview.commands"] }
       comment: [already allows this, Merge it into main]

@@ -13,7 +13,7 @@ import type { UpgradeStep } from './step.ts';
 import { stepsByVersion, updateSteps } from './steps.ts';
 import type { Team } from './team.ts';
 
-export interface ListedStep {
+interface ListedStep {
   readonly id: string;
   /** What in the team's setup calls for it. */
   readonly cause: string;

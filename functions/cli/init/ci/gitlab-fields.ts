@@ -24,7 +24,7 @@ export const rollbackField: Field = {
 };
 
 /** How one job reads a field. */
-export interface FieldReader {
+interface FieldReader {
   /** Where the user types. */
   readonly name: string;
   /** Keys of the job. */

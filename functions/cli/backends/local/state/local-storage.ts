@@ -9,6 +9,8 @@ import type { RecoverableSession } from '../../../model/session.ts';
 export interface StorageOptions extends Target {
   /** The command's name, shown to other processes that find the state folder in use. */
   readonly command: string;
+  /** From `--wait`. */
+  readonly wait?: boolean | undefined;
   /** The run that the command names. */
   readonly run?: string | undefined;
   /** For a state folder: the variables that give the repository the id that it has there. */
