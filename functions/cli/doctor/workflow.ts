@@ -2,10 +2,10 @@
 
 import { parse } from 'yaml';
 import { orUndefined } from '../../../shared/errors/error.ts';
-import { productVersion } from '../../../shared/runtime/version.ts';
+import { fileAt } from '../checkout/git/git.ts';
 import { githubPath, gitlabPath } from '../ci/workflow-names.ts';
 import { workflowText } from '../github-settings/workflow-needs.ts';
-import { sourceIfUnedited, versionThatWrote, withChecksum } from '../init/ci/checksum.ts';
+import { type Edition, editionOf, sourceIfUnedited, withChecksum } from '../init/ci/checksum.ts';
 import { github } from '../init/ci/github.ts';
 import { gitlab } from '../init/ci/gitlab.ts';
 import { usesInputs } from '../init/ci/gitlab-fields.ts';
@@ -15,15 +15,12 @@ import { projectHostOf, readProject } from '../init/ci/project.ts';
 import { placeholderIn } from '../init/ci/source.ts';
 import { type Finding, passed, warning } from './report.ts';
 
-export interface Workflow {
+export interface Workflow extends Edition {
   readonly host: 'github' | 'gitlab';
   readonly path: string;
   readonly text: string;
   /** What `init` would write today. */
   readonly fresh: string;
-  /** Undefined if the file does not tell. */
-  readonly writtenBy: string | undefined;
-  readonly isFromThisVersion: boolean;
   /** `init` would not replace it. */
   readonly isEdited: boolean;
   readonly isCurrent: boolean;
@@ -44,15 +41,20 @@ export async function readWorkflow(cwd: string): Promise<Workflow | undefined> {
   const source = sourceIfUnedited(text);
   // Other checks report a plan or policy from which no workflow can be made.
   const fresh = await generate(cwd, host, text, source ?? '').catch(() => text);
-  const writtenBy = versionThatWrote(text);
   const jobs = jobsOf(text);
   return {
-    ...{ host, path, text, fresh, writtenBy },
-    isFromThisVersion: writtenBy === productVersion,
+    ...{ host, path, text, fresh },
+    ...editionOf(text),
     isEdited: source === undefined,
     isCurrent: text === fresh,
     missingJobs: jobsOf(fresh).filter((id) => !jobs.includes(id)),
   };
+}
+
+/** The workflow at each of these commits that has it. */
+export async function editionsAt(cwd: string, { path }: Workflow, commits: readonly string[]): Promise<Edition[]> {
+  const files = await Promise.all(commits.map((commit) => fileAt(cwd, commit, path)));
+  return files.flatMap((file) => (file ? editionOf(file.toString()) : []));
 }
 
 async function generate(cwd: string, name: Workflow['host'], current: string, source: string): Promise<string> {

@@ -10,13 +10,14 @@ import { createFile, replaceFile, writing } from '../../../shared/platform/write
 import { policyPath } from '../../../shared/policy/policy.ts';
 import { plain } from '../../../shared/render/text/escape.ts';
 import { wrapLines } from '../../../shared/render/text/wrap.ts';
+import { isEarlierVersion } from '../../../shared/runtime/version.ts';
 import type { CommandResult, Screen } from '../../queries/result.ts';
 import { declareState } from '../checkout/project/declare-state.ts';
 import { repositoryRoot } from '../checkout/project/project-folder.ts';
 import { githubPath, gitlabPath, mergePreviewVerb } from '../ci/workflow-names.ts';
 import type { Context } from '../model/context.ts';
 import type { Input } from '../model/input.ts';
-import { sourceIfUnedited, withChecksum } from './ci/checksum.ts';
+import { editionOf, sourceIfUnedited, withChecksum } from './ci/checksum.ts';
 import { github } from './ci/github.ts';
 import { gitlab } from './ci/gitlab.ts';
 import { usesInputs } from './ci/gitlab-fields.ts';
@@ -36,6 +37,13 @@ const pluginsNote = 'Set LOCKKEEPER_PLUGINS for every job, and install the plugi
 
 const olderSourceNote =
   'The jobs keep the Lockkeeper that they pin. If it is older than this one, it may refuse `plan_on_pull_request: ci` in every job: update it with --ci-source.';
+
+/** A new file may use commands and inputs that the pinned version lacks. */
+function earlierPinNotes(earlier: string): string[] {
+  const { pin, pinnedVersion, writtenBy } = editionOf(earlier);
+  if (!isEarlierVersion(pinnedVersion ?? writtenBy)) return [];
+  return [`The jobs still run ${pin}, which may lack commands that the new file uses. Before you merge it, run this again with --ci-source.`];
+}
 
 interface CiFile {
   /** From the working directory. */
@@ -79,12 +87,14 @@ export async function createWorkflow(
   const state = input.dryRun ? { notes: [] } : await declareFor(inUse, { cwd, environment: environment ?? {} });
 
   const gainsMergePreview = pipeline.mergePreviews.length > 0 && current?.includes(mergePreviewVerb) === false;
+  const earlierPin = own.action === 'updated' && !chosen ? earlierPinNotes(current ?? '') : [];
   const notes = [
     ...(chosen ? sourceNotes({ host, projectHost }, chosen, input.ciSource) : []),
     ...(input.ciSource === undefined ? [] : placeholderNotes(host, inUse)),
     ...(own.action === 'kept' ? [keptNote(own.path, current ?? '', text, host, pipeline)] : []),
     ...(current === undefined ? [] : (host.updateNotes?.(current, pipeline) ?? [])),
-    ...(gainsMergePreview && input.ciSource === undefined ? [olderSourceNote] : []),
+    ...earlierPin,
+    ...(gainsMergePreview && input.ciSource === undefined && earlierPin.length === 0 ? [olderSourceNote] : []),
     ...(main?.notes ?? []),
     ...state.notes,
     ...pipeline.notes,
@@ -114,7 +124,7 @@ export async function createWorkflow(
         ...(state.isAdded ? [`${screen.paint('done', '+')} Added \`state\` to ${policyPath}.`] : []),
         ...notes.map((note) => wrapLines(`${screen.paint('open', '?')} ${plain(note, note.length)}`, screen.columns)),
         '',
-        'To finish the setup:',
+        current === undefined ? 'To finish the setup:' : 'To finish the setup, do what you have not done before:',
         ...steps.map((step, index) => wrapLines(`${index + 1}. ${step}`, screen.columns)),
       ];
       return `${starter ? `${starter.text(screen)}\n` : ''}${rows.join('\n')}\n`;

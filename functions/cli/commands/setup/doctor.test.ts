@@ -74,7 +74,7 @@ describe('with a state folder', () => {
   it('lists the steps for the state that 0.3.0 left', async () => {
     const result = await recorded('f8009abe2').run('doctor');
     expect(result).toMatchObject({ exit: 0, document: { upgrade: { from: '0.3.0' } } });
-    expect(result.text(plainScreen)).toMatch(/Upgrade from 0.3.0 to 0.4.0\n.* `lockkeeper doctor --from-version/);
+    expect(result.text(plainScreen)).toMatch(/Upgrade from 0.3.0 to 0.4.0\n.* `lockkeeper doctor --from-version .* more steps/);
   });
 
   it('lists those of 0.2.0 for its commands, once it is told the version', async () => {
@@ -82,7 +82,7 @@ describe('with a state folder', () => {
     const { document } = await run('doctor --state-dir .lockkeeper/state --from-version v0.2');
     expect(document['upgrade']).toMatchObject({
       from: '0.2.0',
-      steps: [{ id: 'package-manager' }, { id: 'keep-commit' }],
+      steps: [{ id: 'keep-commit' }],
     });
   });
 
@@ -108,10 +108,31 @@ describe('with a workflow', () => {
     expect((await run('doctor')).document['upgrade']).toMatchObject({
       from: '0.3.0',
       steps: [
-        { id: 'update-edited-workflow', remedy: expect.stringContaining('init --ci gitlab --ci-source') },
+        { id: 'update-pin' },
+{ id: 'replace-workflow', remedy: expect.stringContaining('init --ci gitlab --ci-source') },
         { id: 'gitlab-npm' },
       ],
     });
+  });
+
+  it('remembers the committed workflow of 0.2.0 once it is replaced', async () => {
+    const { run, folder, commit } = team(plan);
+    await run(`init --ci gitlab ${source}`);
+    const path = '.gitlab/lockkeeper.yml';
+    commit({ [path]: readFileSync(join(folder, path), 'utf8').replaceAll(/^# (Version|Checksum): .*\n/gm, '') });
+    rmSync(join(folder, path));
+    await run('init --ci gitlab --ci-source lockkeeper@0.4.0');
+
+    expect((await run('doctor')).document['upgrade']).toMatchObject({ from: '0.2.0', steps: [] });
+  });
+
+  it('warns, as init does, while a new file pins an earlier version', async () => {
+    const { run, commit } = team(plan);
+    await run('init --ci gitlab --ci-source https://git.example.test/lockkeeper-0.3.0.tgz');
+    commit({ 'release.plan.yaml': planOf('shop').replace('"url"', '"environments":["preview"],"url"') });
+
+    expect((await run('init --ci gitlab')).text(plainScreen)).toContain('still run https://git.example.test/lockkeeper-0.3.0.tgz');
+    expect((await run('doctor')).document['upgrade']).toMatchObject({ from: '0.3.0', steps: [{ id: 'update-workflow' }] });
   });
 
   it('lists the steps even if GitHub cannot be asked, and fails with that reason', async () => {

@@ -2,14 +2,16 @@ import { usageError } from '../../../../shared/errors/error.ts';
 import type { Policy } from '../../../../shared/model/config/policy.ts';
 import type { Mode } from '../../../../shared/model/run/mode.ts';
 import type { Run } from '../../../../shared/model/run/run.ts';
-import { productVersion } from '../../../../shared/runtime/version.ts';
+import { isBefore, productVersion } from '../../../../shared/runtime/version.ts';
 import { recentRuns } from '../../../../shared/store/runs/latest-runs.ts';
 import { Interrupted } from '../../../queries/interrupted.ts';
 import type { CommandResult } from '../../../queries/result.ts';
 import { stateHome } from '../../checkout/project/state-home.ts';
 import { stateUrlOf } from '../../checkout/state-variables.ts';
 import type { Finding } from '../../doctor/report.ts';
-import { isBefore } from '../../doctor/upgrade/origin.ts';
+import { findEarlierWorkflows } from '../../doctor/upgrade/origin.ts';
+import { git } from '../../checkout/git/git.ts';
+import type { Team } from '../../doctor/upgrade/team.ts';
 import { upgradeOf, withUpgrade } from '../../doctor/upgrade/upgrade.ts';
 import { readWorkflow, type Workflow } from '../../doctor/workflow.ts';
 import type { Context } from '../../model/context.ts';
@@ -34,7 +36,12 @@ export async function doctorCommand(input: DoctorInput, context: CommandContext)
   const mode = await modeOf(input, context, policy, workflow);
   const { result, mayReadState, ...seen } = await examiners[mode](input, context, { files, workflow, notified });
   const runs = mayReadState ? await runsIn(context) : [];
-  const team = { ...seen, mode, policy, plans, workflow, runs, variables: context.environment };
+  const team: Team = {
+    ...{ ...seen, mode, policy, plans, workflow, runs },
+    earlierWorkflows: workflow ? await findEarlierWorkflows(context.cwd, workflow, runs) : [],
+    manifests: await manifestsIn(context.cwd),
+    variables: context.environment,
+  };
   return withUpgrade(result, upgradeOf(team, input.fromVersion, context.reader), context.reader);
 }
 
@@ -43,6 +50,12 @@ async function modeOf(input: DoctorInput, context: Context, policy: Policy, work
   if (input.installation !== undefined || (!input.local && policy.installation !== undefined)) return 'installation';
   if (input.local || input.sim) return 'folder';
   return workflow || (await stateHome(context.cwd, context.environment)).store === 'postgres' ? 'postgres' : 'folder';
+}
+
+async function manifestsIn(cwd: string): Promise<string[]> {
+  const patterns = ['package.json', 'pyproject.toml', '.python-version'].map((name) => `:(top,glob)**/${name}`);
+  const { ok, text } = await git(cwd, 'ls-files', ...patterns);
+  return ok ? text.split('\n').filter((path) => path !== '') : [];
 }
 
 /** The checks have reported why a state cannot be read. A role that may not read runs only gets fewer steps. */

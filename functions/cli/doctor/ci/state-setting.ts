@@ -18,5 +18,9 @@ export async function checkStateSetting({
   const host = hosts.find(({ path }) => workflowText(cwd, path) !== '');
   if (!host || (await stateHome(cwd, environment)).store !== 'undeclared') return [];
   const says = `${policyPath} has no \`state\`, so a clone without the secret would start a second ledger`;
-  return [warning('state setting', says, { verb: 'init', flags: { ci: host.ci }, how: 'and merge its changes' })];
+  const update = { verb: 'init', flags: { ci: host.ci }, how: 'and merge its changes' } as const;
+  // `init` adds the setting only for a workflow that reads the one secret, which that of 0.2.0 does not.
+  const isFirstForm = !/\bLOCKKEEPER_STATE\b/.test(workflowText(cwd, host.path));
+  const flags = { ...update.flags, 'ci-source': { blank: 'source' } };
+  return [warning('state setting', says, isFirstForm ? { ...update, flags, first: `delete ${host.path}` } : update)];
 }

@@ -10,7 +10,9 @@ export interface UpgradeStep {
   readonly cause: (team: Team) => Cause;
   /** The cause is gone once the step is done. Such a step is listed whatever version the team comes from. */
   readonly isVerifiable?: true;
-  /** `doctor` gives an `init` step the team's own CI host. */
+  /** Skipping it can release an unwanted change, so it is also listed if the team only may come from before it. */
+  readonly guardsRelease?: true;
+  /** `doctor` gives an `init` step the team's own CI host, and asks for a source while the workflow pins an earlier version. */
   readonly advice: Advice;
   /** The section of the manual that explains it. */
   readonly page?: string;

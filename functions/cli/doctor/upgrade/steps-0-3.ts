@@ -85,10 +85,11 @@ export const stepsTo03: readonly UpgradeStep[] = [
   },
   {
     id: 'hold-earlier',
+    guardsRelease: true,
     concerns: 'An `allow` rule, and a last release that was rejected or undone',
     cause: (team) => environmentsWhere(team, (settings, name) => hasAllowRule(settings) && wasTakenBack(team, name)),
     advice: [
-      'Put the environment on hold, unless that change was reverted. Otherwise the next allowed merge releases it.',
+      'Put the environment on hold, unless it is held or that change was reverted. Otherwise the next allowed merge releases it.',
     ],
     page: 'docs/guides/approvals.md#hold-a-release',
   },
@@ -137,8 +138,8 @@ export const stepsTo03: readonly UpgradeStep[] = [
   },
   {
     id: 'package-manager',
-    concerns: 'A command',
-    cause: (team) => linesWhere(team, isCommand),
+    concerns: 'A command, and a Node.js or Python project',
+    cause: (team) => (team.manifests.length > 0 ? linesWhere(team, isCommand) : undefined),
     advice: [
       'Check `packageManager` in package.json, and `.python-version`. Jobs now install and use the versions that the repository names.',
     ],

@@ -3,7 +3,10 @@
 import { registry } from '../../../../shared/adapters/registry.ts';
 import { findMissingOrder } from '../../../../shared/engine/plan-file/migration-order.ts';
 import { orUndefined } from '../../../../shared/errors/error.ts';
-import type { Plan } from '../../../../shared/model/config/plan.ts';
+import type { Plan, PlanLine } from '../../../../shared/model/config/plan.ts';
+import type { Policy } from '../../../../shared/model/config/policy.ts';
+import { environmentPolicy, environmentsIn } from '../../../../shared/policy/policy.ts';
+import { matchesGlob } from '../../../../shared/text/name-glob.ts';
 import { traitsOf } from '../../../../shared/model/run/purpose/purpose-traits.ts';
 import { activateLines } from '../../../../shared/plan/activate.ts';
 import { placeholderRelease } from '../../checkout/release.ts';
@@ -26,6 +29,14 @@ function unorderedLines(plan: Plan): string[] {
     return orUndefined(() => ({ context, lines: activateLines(plan, context, registry) })) ?? [];
   });
   return findMissingOrder({ registry }, plan, environments).map(({ code }) => code);
+}
+
+function mayBeAllowed({ id, adapter, op, environments }: PlanLine, policy: Policy): boolean {
+  const fits = (globs: readonly string[] | undefined, text: string): boolean =>
+    globs?.some((glob) => matchesGlob(glob, text)) ?? true;
+  return (environments ?? environmentsIn(policy))
+    .flatMap((name) => environmentPolicy(policy, name).rules ?? [])
+    .some(({ verdict, match }) => verdict === 'allow' && fits(match.line, id) && fits(match.op, `${adapter}.${op}`));
 }
 
 /** GitLab's file, if only a new one has this text. */
@@ -114,15 +125,12 @@ export const stepsTo04: readonly UpgradeStep[] = [
     id: 'uncommitted-files',
     concerns: 'An `allow` rule for a command or stack, locally or in CI',
     cause: (team) =>
-      environmentsWhere(
+      linesWhere(
         team,
-        (settings, name) =>
-          team.mode !== 'installation' &&
-          hasAllowRule(settings) &&
-          hasLineIn(team, name, (line) => isOfKind(line, 'command', 'stack')),
+        (line) => team.mode !== 'installation' && isOfKind(line, 'command', 'stack') && mayBeAllowed(line, team.policy),
       ),
     advice: [
-      'Commit every file that these lines need. A release that a rule allows now leaves out uncommitted files, instead of waiting for a person.',
+      'Commit every file that such a line needs. A release that a rule allows now leaves out uncommitted files, instead of waiting for a person.',
     ],
     page: 'docs/reference/stacks.md#uncommitted-files',
   },

@@ -1,3 +1,5 @@
+import { isEarlierVersion } from '../../../../shared/runtime/version.ts';
+import { pinsEarlierVersion } from './origin.ts';
 import type { UpgradeStep } from './step.ts';
 import { stepsTo02 } from './steps-0-2.ts';
 import { stepsTo03 } from './steps-0-3.ts';
@@ -10,31 +12,34 @@ export const stepsByVersion: ReadonlyMap<string, readonly UpgradeStep[]> = new M
   ['0.4.0', stepsTo04],
 ]);
 
-const source = { ci: 'github', 'ci-source': { blank: 'source' } } as const;
+const update = { verb: 'init', flags: { ci: 'github', 'ci-source': { blank: 'source' } } } as const;
 
 /** What every upgrade needs. */
 export const updateSteps: readonly UpgradeStep[] = [
   {
     id: 'update-workflow',
     concerns: 'A generated workflow',
-    cause: ({ workflow }) => (workflow && !workflow.isEdited && !workflow.isCurrent ? workflow.path : undefined),
-    advice: [
-      {
-        verb: 'init',
-        flags: source,
-        to: 'update the workflow and the Lockkeeper that it pins',
-        how: 'and merge the result',
-      },
-    ],
+    cause: (team) => {
+      const { workflow } = team;
+      return workflow && !workflow.isEdited && (!workflow.isCurrent || pinsEarlierVersion(team)) ? workflow.path : undefined;
+    },
+    advice: [{ ...update, to: 'update the workflow and the Lockkeeper that it pins', how: 'and merge the result' }],
     page: 'docs/guides/upgrade.md#update',
   },
   {
-    id: 'update-edited-workflow',
+    id: 'update-pin',
     concerns: 'A workflow that was edited, or that 0.2.0 wrote',
-    cause: ({ workflow }) => (workflow?.isEdited && !workflow.isFromThisVersion ? workflow.path : undefined),
+    cause: (team) => (team.workflow?.isEdited && pinsEarlierVersion(team) ? team.workflow.path : undefined),
+    advice: ['Change the Lockkeeper that its jobs pin to the new version, and merge that.'],
+    page: 'docs/guides/upgrade.md#update',
+  },
+  {
+    id: 'replace-workflow',
+    concerns: 'A workflow that was edited, or that 0.2.0 wrote',
+    cause: ({ workflow }) => (workflow?.isEdited && isEarlierVersion(workflow.writtenBy) ? workflow.path : undefined),
     advice: [
-      'Change the Lockkeeper that it pins. It keeps working, without the new jobs and settings.',
-      { verb: 'init', flags: source, first: 'delete it', to: 'get those', how: 'and repeat your edits' },
+      'It keeps working, but `init` cannot update it.',
+      { ...update, first: 'delete it', to: 'get the new jobs and settings', how: 'and repeat your edits' },
     ],
     page: 'docs/guides/upgrade.md#update',
   },

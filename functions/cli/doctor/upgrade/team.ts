@@ -8,6 +8,7 @@ import type { Mode } from '../../../../shared/model/run/mode.ts';
 import type { Run } from '../../../../shared/model/run/run.ts';
 import { environmentPolicy, environmentsIn } from '../../../../shared/policy/policy.ts';
 import { listed } from '../../../../shared/text/quoted.ts';
+import type { Edition } from '../../init/ci/checksum.ts';
 import type { Context } from '../../model/context.ts';
 import type { Workflow } from '../workflow.ts';
 
@@ -17,6 +18,10 @@ export interface Team {
   /** The plans that are valid. */
   readonly plans: readonly Plan[];
   readonly workflow?: Workflow | undefined;
+  /** The workflow as it was under the earlier version. Regenerating the file does not change these. */
+  readonly earlierWorkflows: readonly Edition[];
+  /** The names of the tracked files from which jobs learn a package manager or a runtime. */
+  readonly manifests: readonly string[];
   /** Newest first. Empty if the state was not read. */
   readonly runs: readonly Run[];
   readonly variables: Context['environment'];

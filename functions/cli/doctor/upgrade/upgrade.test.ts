@@ -38,10 +38,10 @@ function teamOf({ lines = [], production = {}, preview = {}, workflow, ...rest }
     missingJobs: [],
   } as const;
   return {
-    ...{ mode: workflow ? 'postgres' : 'folder', runs: [], variables: {}, ...rest },
+    ...{ mode: workflow ? 'postgres' : 'folder', runs: [], variables: {}, earlierWorkflows: [], manifests: ['package.json'], ...rest },
     policy: read.policy,
     plans: [plan],
-    workflow: workflow && { ...current, isEdited: false, isCurrent: true, isFromThisVersion: true, ...workflow },
+    workflow: workflow && { ...current, isEdited: false, isCurrent: true, pin: 'shop/lockkeeper@new', pinnedVersion: undefined, ...workflow },
   };
 }
 
@@ -76,15 +76,17 @@ const plugin = { variables: { LOCKKEEPER_PLUGINS: './shop.mjs' } };
 const waitFor = (more: object = {}) => ({ wait_for: [{ name: 'test', ...more }] });
 
 const gitlabFile = (text: string, fresh = text) => ({ workflow: { host: 'gitlab', text, fresh } }) as const;
+const before = { writtenBy: '0.2.0', pin: 'shop/lockkeeper@old', pinnedVersion: undefined };
 const input = inputReference(commandInput);
 
 /** For each step: a team that needs it, and the nearest team that does not. */
 const cases: Record<string, readonly [Setup, Setup]> = {
   'update-workflow': [{ workflow: { isCurrent: false } }, { workflow: {} }],
-  'update-edited-workflow': [
-    { workflow: { isEdited: true, isFromThisVersion: false } },
-    { workflow: { isEdited: true } },
+  'update-pin': [
+    { workflow: { isEdited: true, writtenBy: '0.2.0', pin: before.pin }, earlierWorkflows: [before] },
+    { workflow: { isEdited: true, writtenBy: '0.2.0' }, earlierWorkflows: [before] },
   ],
+  'replace-workflow': [{ workflow: { isEdited: true, writtenBy: '0.3.0' } }, { workflow: { isEdited: true } }],
   'gitlab-source': [
     gitlabFile('LOCKKEEPER_PACKAGE: git+https://github.com/shop/lockkeeper.git#v1'),
     gitlabFile('LOCKKEEPER_PACKAGE: git+https://gitlab.example.test/shop/lockkeeper.git#v1'),
@@ -99,8 +101,8 @@ const cases: Record<string, readonly [Setup, Setup]> = {
     { production: { approval_channels: ['comment'] } },
   ],
   'uncommitted-files': [
+    { lines: [command()], production: { rules: [{ name: 'jobs', match: { line: ['j*'] }, then: 'allow' }] } },
     { lines: [command()], production: allow },
-    { lines: [command({ environments: ['preview'] })], production: allow },
   ],
   'rolled-back-code': [
     { production: allow, runs: [run({ options: { rollsBack: {} } })] },
@@ -147,7 +149,7 @@ const cases: Record<string, readonly [Setup, Setup]> = {
     { lines: [command({ when_changed: ['db'] })] },
     { lines: [{ ...migration, when_changed: ['src'] }] },
   ],
-  'package-manager': [{ lines: [command()] }, { lines: [root()] }],
+  'package-manager': [{ lines: [command()] }, { lines: [command()], manifests: [] }],
   'keep-commit': [{ lines: [command({ destroy: 'make clean' })] }, { lines: [command()] }],
   'assumed-roles': [
     { production: { commands: { role } } },
@@ -193,6 +195,17 @@ describe('steps', () => {
     expect([idsOf(setup, '0.4.0'), idsOf(setup)]).toEqual([[], []]);
   });
 
+  test('a regenerated workflow that keeps the earlier pin still needs a new one', () => {
+    expect(idsOf({ workflow: { pinnedVersion: '0.3.0' } })).toEqual(['update-workflow']);
+    const regenerated = { workflow: { pin: before.pin }, earlierWorkflows: [before], runs: [run()] };
+    expect(idsOf(regenerated)).toEqual(['update-workflow']);
+  });
+
+  test('a version in doubt hides no step that guards a release, and the others are counted', () => {
+    const team = teamOf({ production: allow, runs: [run({ outcome: 'rejected' }), run()] });
+    expect(upgradeOf(team, undefined, anyReader)).toMatchObject({ steps: [{ id: 'hold-earlier' }], ifOlder: 2 });
+  });
+
   test('one that is visibly undone stays listed, with the command for the team’s host', () => {
     const team = teamOf({ workflow: { host: 'gitlab', missingJobs: ['lockkeeper:verify:production'] } });
     expect(upgradeOf(team, undefined, anyReader).steps).toEqual([
@@ -222,6 +235,8 @@ describe('the earlier version', () => {
     ['a release by this version', { runs: [run(today), run()] }, undefined],
     ['an old workflow, without the state', { workflow: old }, '0.2.0'],
     ['an old workflow, and runs without a version', { workflow: old, runs: [run()] }, '0.2.0'],
+    ['a regenerated workflow', { workflow: {}, earlierWorkflows: [before], runs: [run()] }, '0.2.0'],
+    ['a failed preview beside a new release', { runs: [run(today), run({ environment: 'preview', outcome: 'failed' })] }, undefined],
     ['an old workflow that runs this version', { workflow: old, runs: [run(today)] }, undefined],
   ])('with %s', (_, setup, version) => {
     expect(originOf(teamOf(setup))?.version).toBe(version);

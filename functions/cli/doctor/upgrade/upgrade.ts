@@ -2,13 +2,14 @@
 
 import type { Reader } from '../../../../shared/advice/reader.ts';
 import { say } from '../../../../shared/advice/sentences.ts';
-import type { Advice } from '../../../../shared/errors/advice.ts';
+import type { Advice, Step } from '../../../../shared/errors/advice.ts';
 import { plain } from '../../../../shared/render/text/escape.ts';
 import { wrap, wrapLines } from '../../../../shared/render/text/wrap.ts';
-import { productVersion } from '../../../../shared/runtime/version.ts';
+import { isBefore, productVersion } from '../../../../shared/runtime/version.ts';
+import { count } from '../../../../shared/render/text/labels.ts';
 import { capitalize } from '../../../../shared/text/quoted.ts';
 import type { CommandResult, Screen } from '../../../queries/result.ts';
-import { isBefore, type Origin, originOf } from './origin.ts';
+import { type Origin, originOf, pinsEarlierVersion } from './origin.ts';
 import type { UpgradeStep } from './step.ts';
 import { stepsByVersion, updateSteps } from './steps.ts';
 import type { Team } from './team.ts';
@@ -23,47 +24,57 @@ interface ListedStep {
 export interface Upgrade {
   readonly origin: Origin | undefined;
   readonly steps: readonly ListedStep[];
+  /** How many more steps the team would get if it came from the first version. 0 if its version is certain. */
+  readonly ifOlder: number;
 }
 
 /** @param given the version that the user comes from. It replaces what the team's state shows. */
 export function upgradeOf(team: Team, given: string | undefined, reader: Reader): Upgrade {
-  const origin = given === undefined ? originOf(team) : { version: given };
+  const origin: Origin | undefined = given === undefined ? originOf(team) : { version: given };
   const isAhead = (version: string): boolean => origin !== undefined && isBefore(origin.version, version);
-  const due = [
-    ...(isAhead(productVersion) ? updateSteps : []),
-    ...[...stepsByVersion].flatMap(([version, steps]) => steps.filter((step) => step.isVerifiable || isAhead(version))),
-  ];
-  const steps = due.flatMap((step): ListedStep[] => {
-    const cause = step.cause(team);
-    return cause ? [{ id: step.id, cause, remedy: say(reader, ...adviceFor(step, team)) }] : [];
-  });
-  return { origin, steps };
+  const called = [[productVersion, updateSteps] as const, ...stepsByVersion].flatMap(([version, steps]) =>
+    steps.flatMap((step) => {
+      const cause = step.cause(team);
+      const isDue = step.isVerifiable ?? (isAhead(version) || (origin?.mayBeOlder && step.guardsRelease));
+      return cause ? { step, cause, isDue } : [];
+    }),
+  );
+  const steps = called
+    .filter(({ isDue }) => isDue)
+    .map(({ step, cause }) => ({ id: step.id, cause, remedy: say(reader, ...adviceFor(step, team)) }));
+  return { origin, steps, ifOlder: origin?.mayBeOlder ? called.length - steps.length : 0 };
 }
 
-const adviceFor = ({ advice, page }: UpgradeStep, { workflow }: Team): Advice => [
-  ...advice.map((part) =>
-    typeof part !== 'string' && part.verb === 'init' && workflow
-      ? { ...part, flags: { ...part.flags, ci: workflow.host } }
+function adviceFor({ advice, page }: UpgradeStep, team: Team): Advice {
+  const source = pinsEarlierVersion(team) && { 'ci-source': { blank: 'source' } };
+  const own = advice.map((part) =>
+    typeof part !== 'string' && part.verb === 'init' && team.workflow
+      ? { ...part, flags: { ...part.flags, ci: team.workflow.host, ...source } }
       : part,
-  ),
-  ...(page ? [`See ${page}.`] : []),
-];
+  );
+  return [...own, ...(page ? [`See ${page}.`] : [])];
+}
 
 /** Steps never change the exit code. */
 export const withUpgrade = (result: CommandResult, upgrade: Upgrade, reader: Reader): CommandResult => ({
   ...result,
   document: {
     ...result.document,
-    upgrade: { from: upgrade.origin?.version ?? null, to: productVersion, steps: upgrade.steps },
+    upgrade: { from: upgrade.origin?.version ?? null, to: productVersion, mayBeOlder: upgrade.origin?.mayBeOlder === true, steps: upgrade.steps },
   },
   text: (screen) => result.text(screen) + upgradeText(upgrade, reader, screen),
 });
 
-function upgradeText({ origin, steps }: Upgrade, reader: Reader, { columns, paint }: Screen): string {
+function upgradeText({ origin, steps, ifOlder }: Upgrade, reader: Reader, { columns, paint }: Screen): string {
   if (!origin && steps.length === 0) return '';
   const title = origin ? `Upgrade from ${origin.version} to ${productVersion}` : 'Upgrade steps that remain';
-  const older = { verb: 'doctor', flags: { 'from-version': { blank: 'version' } }, when: 'If it was earlier' } as const;
-  const basis = say(reader, origin?.evidence, origin?.mayBeOlder && older);
+  const older: Step = {
+    verb: 'doctor',
+    flags: { 'from-version': { blank: 'version' } },
+    when: 'If it was earlier',
+    to: `see up to ${count(ifOlder, 'more step')}`,
+  };
+  const basis = say(reader, origin?.evidence, ifOlder > 0 && older);
   const items = steps.flatMap(({ cause, remedy }, at) => {
     const number = `${at + 1}. `;
     const hang = ' '.repeat(number.length);
@@ -75,7 +86,7 @@ function upgradeText({ origin, steps }: Upgrade, reader: Reader, { columns, pain
   const rows = [
     paint('open', title),
     ...(basis ? [wrapLines(plain(basis, basis.length), columns)] : []),
-    ...(items.length > 0 ? items : ['Your plans, policy, workflow and state call for no step.']),
+    ...(items.length > 0 ? items : [`Coming from ${origin?.version}, your plans, policy, workflow and state call for no step.`]),
     ...(origin && isBefore(origin.version, productVersion) ? [wrapLines(unseen, columns)] : []),
   ];
   return `\n${rows.join('\n')}\n`;
