@@ -7,7 +7,7 @@
  * - W4 UpdateUserPoolClient resets each setting that it is not sent. The default redirect must be a callback URL. Verified.
  * - W5 PutBucketCors replaces all rules, takes 1 to 100, and needs a checksum. Without rules, a read is a 404. The write verified; the read not.
  * - W6 A read of CORS rules can lag behind a write. Not verified.
- * - W7 AWS documents that a parameter in a hierarchy cannot change its type, and asks for 30 seconds between a delete and a create. The fake refuses both only with `strictParameters`, because AWS is also reported to accept a new type. The error after a delete is not documented.
+ * - W7 AWS documents that a parameter in a hierarchy cannot change its type, and asks for 30 seconds between a delete and a create. The fake refuses both only with `strictParameters`, because AWS is also reported to accept a new type. The refusals verified; the error after a delete not.
  */
 import { createHash } from 'node:crypto';
 import { type Json, objectOf, ok, type SimRequest, type SimResponse } from '../kit/message.ts';
