@@ -34,7 +34,7 @@ describe('a generated workflow', () => {
     const { jobs } = parse(read(githubPath));
     for (const id of ['plan-production', 'run-production']) {
       expect(jobs[id].steps.at(-1).env).toHaveProperty('NEON_API_KEY', '${{ secrets.NEON_API_KEY }}');
-      expect(jobs[id]['timeout-minutes']).toBe(420);
+      expect(jobs[id]['timeout-minutes']).toBe(1440);
     }
     expect(JSON.stringify(jobs.preview)).not.toContain('NEON_API_KEY');
     expect(text).toMatch(/lockkeeper-production-plan [^:]*: [A-Z_, ]*NEON_API_KEY/);
@@ -46,7 +46,7 @@ describe('a generated workflow', () => {
     expect(text).toMatch(/^# +lockkeeper-production\/\*: .*NEON_API_KEY/m);
     for (const id of ['lockkeeper:plan:production', 'lockkeeper:run:production'])
       expect(parse(text)[id]).toMatchObject({
-        timeout: '120 minutes',
+        timeout: '360 minutes',
         script: expect.arrayContaining([expect.stringContaining('python3-venv')]),
       });
   });
@@ -54,8 +54,8 @@ describe('a generated workflow', () => {
   test.each([
     ['github', githubPath],
     ['gitlab', gitlabPath],
-  ] as const)('for %s has neither without the opt-in', async (host, path) => {
-    expect((await initCi(host, filesWith('commands: {}'))).read(path)).not.toMatch(/NEON|timeout/);
+  ] as const)('for %s has no key without the opt-in', async (host, path) => {
+    expect((await initCi(host, filesWith('commands: {}'))).read(path)).not.toMatch(/NEON/);
   });
 });
 

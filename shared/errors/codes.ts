@@ -592,7 +592,7 @@ export const codes = {
   ),
   PROVIDER_AUTH: line(
     'the provider credential is missing or was rejected',
-    'Set the provider’s credential variable to a valid value. For AWS, check the permissions of the role.',
+    'Set the provider’s credential variable to a valid value with enough permissions.',
   ),
   PROVIDER_INVALID: line('the provider rejected the request as invalid', 'Correct the rejected value, then run again.'),
   PROVIDER_TIMEOUT: line(

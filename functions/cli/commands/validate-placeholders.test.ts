@@ -38,6 +38,8 @@ it.each([
   ],
   ['adapter: terraform, op: stack, path: cdktf.out/stacks/fill-in-the-stack', 'path', /with the stack\./],
   ['adapter: launchdarkly, op: flag_target, flag: fill-in-the-flag-key', 'flag', /existing flag/],
+  ['recipe: fly_machines.app, app_name: shop, org_slug: fill-in-the-fly-org', 'org_slug', /fly orgs list/],
+  ['recipe: heroku.app, app_name: "fill-in-the-name-${ctx.short_slug}"', 'app_name', /keep the ending/],
   ['recipe: auth0.callback_url, client_id: my-client, url: "https://a.example"', 'client_id', /Auth0/],
 ])('warns of %s', async (line, place, hint) => {
   expect((await validate(planOf(line))).placeholders).toMatchObject([

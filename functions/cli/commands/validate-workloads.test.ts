@@ -23,6 +23,6 @@ it.each([
     'lockkeeper.yaml': JSON.stringify({ version: 1, environments: { preview: { stacks: {}, drift } } }),
   });
   const { exit, text } = await lockkeeper('validate', '--env', 'preview');
-  const note = 'replica counts in `preview`. To hide them, as 0.2.0 did, set `drift.show_workloads: false`.';
+  const note = 'replica counts in `preview`. To hide them, set `drift.show_workloads: false`.';
   expect([exit, text.replaceAll(/\s+/g, ' ').includes(note)], text).toEqual([0, shows]);
 });

@@ -171,7 +171,7 @@ function workloadNotes(active: readonly ActiveEnvironment[], policy: Policy): st
     .filter(({ lines }) => lines.some(({ adapter, op }) => registry.find(adapter, op)?.stack?.inCluster))
     .filter(({ name }) => !environmentPolicy(policy, name).drift.hidesWorkloads)
     .map(({ name }) => name);
-  const advice = 'To hide them, as 0.2.0 did, set `drift.show_workloads: false`.';
+  const advice = 'To hide them, set `drift.show_workloads: false`.';
   return names.length === 0
     ? []
     : [`Plans and comments show images and replica counts in ${listed(names, 'and')}. ${advice}`];

@@ -9,7 +9,7 @@ import { readPolicyFile } from '../checkout/project/policy-file.ts';
 import { previewLinesOf } from './add-migrations.ts';
 import { type AppLines, dependsOn } from './app-hosts/app-host.ts';
 import { wireVariables } from './app-variables.ts';
-import { chooseDeployments, deploymentLines } from './deployments.ts';
+import { chooseDeployments, deploymentLines, hostNames, noDatabaseNotes } from './deployments.ts';
 import { type Detected, detect, none, starters } from './detect.ts';
 import {
   addedLines,
@@ -52,7 +52,9 @@ export async function addApp(flags: Answers, start: Draft, asking: Asking): Prom
   if (!appended) return withNotes(start, `These lines do not fit into ${start.path}: ${lines.map(flowText).join(' ')}`);
   const draft = withNotes(
     appended,
+    ...otherHostNotes(plan),
     ...apps.flatMap(({ notes }) => notes),
+    ...(lines.length > 0 && databasesOf(plan).length === 0 ? noDatabaseNotes(flags) : []),
     ...apps
       .flatMap(({ todo }) => todo)
       .map(({ path, placeholder, hint }) => `Fill in ${path} (${placeholder}). ${hint}`),
@@ -62,6 +64,11 @@ export async function addApp(flags: Answers, start: Draft, asking: Asking): Prom
     return orUndefined(() => withAppAllowed(cwd, draft)) ?? withStarterPolicy(cwd, draft, undefined);
   return withStarterPolicy(cwd, draft, (await askVisibility(flags, asking)).visibility);
 }
+
+const otherHostNotes = (plan: Plan): string[] =>
+  hostNames
+    .filter((name) => previewProviders(plan).includes(name))
+    .map((name) => `The plan's lines for ${name} remain. If previews no longer run there, remove them.`);
 
 /** Lets previews call the host's API and run the deploy command. @throws LockkeeperError USAGE, POLICY_INVALID */
 function withAppAllowed(cwd: string, start: Draft): Draft {

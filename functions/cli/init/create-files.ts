@@ -18,6 +18,7 @@ import type { CommandResult, Screen } from '../../queries/result.ts';
 import { foldersUpToRoot, repositoryRoot } from '../checkout/project/project-folder.ts';
 import type { Input } from '../model/input.ts';
 import { addProduction } from './add-production.ts';
+import { offerRows } from './closing-comment.ts';
 import { type Detected, detect } from './detect.ts';
 import { draftOf } from './draft.ts';
 import { editRows, type PolicyWrite, policyWriteOf, writePolicy } from './extend-files.ts';
@@ -106,7 +107,7 @@ async function generate(cwd: string, path: string, modeline: string, answers: An
   const draft = addProduction(cwd, start, parts);
   const offer = offerText(draft.plan, path);
   const doubts = [...starter.doubts, ...starter.hostDoubts, ...stacks.doubts];
-  const closing = `${doubtComment(doubts)}${offer ? commentOf(offer) : ''}`;
+  const closing = `${doubtComment(doubts)}${offer ? `\n${offerRows(offer)}` : ''}`;
   const notes = [...detected.notes, ...doubts.map(doubtText), ...starter.notes, ...policy.notes, ...draft.notes];
   return {
     detected,
@@ -120,9 +121,6 @@ async function generate(cwd: string, path: string, modeline: string, answers: An
     warnings: [...stacks.warnings, ...notes.map((message): Problem => ({ code: 'INIT_INCOMPLETE', message }))],
   };
 }
-
-/** One row for each sentence, so that no command is split. */
-const commentOf = (sentences: string): string => `\n# ${sentences.replaceAll(/(?<=\.) (?=[A-Z])/g, '\n# ')}\n`;
 
 const newFiles = ({ plan, policy }: Generated): NewFile[] => [
   plan,
@@ -215,6 +213,7 @@ function createdText(generated: Generated, dryRun: boolean, reader: Reader, scre
     paragraph([
       ...warnings.map(({ message }) => open(message)),
       ...starter.todo.map(({ path, placeholder, hint }) => open(`Fill in ${path} (${placeholder}). ${hint}`)),
+      ...(starter.buildAdvice ? [open(starter.buildAdvice)] : []),
       nextStep(generated, reader),
       ...(offer ? [offer] : []),
     ]),

@@ -3,6 +3,7 @@
 import type { Starter } from '../../../shared/adapters/definition/starter.ts';
 import { anyReader } from '../../../shared/advice/reader.ts';
 import { say } from '../../../shared/advice/sentences.ts';
+import type { Step } from '../../../shared/errors/advice.ts';
 import type { AppLines } from './app-hosts/app-host.ts';
 import { appHosts } from './app-hosts/registry.ts';
 import { otherVariables, wireVariables } from './app-variables.ts';
@@ -11,6 +12,7 @@ import { freeId } from './migration-lines.ts';
 import { isUsable } from './migrations/find.ts';
 import { type Answers, type Doubt, listOf } from './model/doubts.ts';
 import { folderNames } from './repository/project-folders.ts';
+import { databaseChoices } from './sections.ts';
 
 /** The values of `--app-host`: the hosts that can give each preview its own variables. */
 export const hostNames: readonly string[] = [
@@ -72,6 +74,26 @@ const hostAdvice = (ids: readonly string[]): string =>
         ? 'add its lines'
         : `add the lines for ${new Intl.ListFormat('en-GB', { type: 'disjunction' }).format(ids)}`,
   });
+
+/** Works without a migration tool, and beside an existing plan, whose lines `init` never rewires. */
+export const databaseStep = ({ database, databaseVariable = 'DATABASE_URL', appHost }: Answers, to: string): Step => ({
+  verb: 'init',
+  flags: {
+    plan: 'new.plan.yaml',
+    'dry-run': true,
+    database: database === undefined || database === none ? databaseChoices[0]?.id : database,
+    'database-variable': databaseVariable,
+    ...(appHost && { 'app-host': appHost }),
+  },
+  to,
+  how: 'and copy its lines',
+});
+
+/** For new apps in a plan that creates no database. */
+export const noDatabaseNotes = (answers: Answers): string[] =>
+  answers.database === none
+    ? []
+    : [say(anyReader, "The preview's app gets no database.", databaseStep(answers, 'give it one'))];
 
 export const sharedDatabaseText = "No line passes the preview's database to your app, which keeps using its own.";
 

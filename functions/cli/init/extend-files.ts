@@ -15,6 +15,7 @@ import { repositoryRoot } from '../checkout/project/project-folder.ts';
 import { addApp } from './add-app.ts';
 import { offerMigrations } from './add-migrations.ts';
 import { addProduction } from './add-production.ts';
+import { withCurrentComments } from './closing-comment.ts';
 import { type Draft, draftOf, type PolicyDraft, withNotes } from './draft.ts';
 import type { Answers } from './model/doubts.ts';
 import { chooseParts, offerText } from './production-parts.ts';
@@ -40,17 +41,19 @@ export async function extendFiles(
 ): Promise<Offer> {
   const { cwd, prompt } = asking;
   const { draft: migrated, offer } = await offerMigrations(flags, draftOf(file), asking);
-  const extended = (await addApp(flags, migrated ?? draftOf(file), asking)) ?? migrated;
+  const withApp = await addApp(flags, migrated ?? draftOf(file), asking);
+  const extended = withApp ?? migrated;
   const start = extended ?? draftOf(file);
   const parts = await chooseParts(start.plan, flags.production, prompt);
   const unasked = prompt || flags.production ? undefined : offerText(start.plan, file.path);
-  const notes = unasked ? [`No line migrates production. ${unasked}`] : [];
-  if (!extended && parts.length === 0) return { warnings: [...(offer ? [offer] : []), ...notes.map(incomplete)] };
-  const draft = withNotes(
-    addProduction(cwd, start, parts),
-    ...notes,
-    ...(offer ? [problemSentences(offer, anyReader)] : []),
-  );
+  const offers = [
+    ...(offer ? [offer] : []),
+    ...(unasked ? [{ ...incomplete('No line migrates production.'), hint: unasked }] : []),
+  ];
+  if (!extended && parts.length === 0) return { warnings: offers };
+  const added = withNotes(addProduction(cwd, start, parts), ...offers.map((one) => problemSentences(one, anyReader)));
+  const hasNewApp = withApp !== undefined && withApp.lines.length > (migrated?.lines.length ?? 0);
+  const draft = added.bytes === file.bytes ? added : withCurrentComments(added, hasNewApp);
   const policy = policyWriteOf(cwd, draft);
   if (!flags.dryRun) {
     // The policy comes first: once the plan has the lines, a repeated `init` would not write it.

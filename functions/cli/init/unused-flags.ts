@@ -8,10 +8,12 @@ import { policyPath } from '../../../shared/policy/policy.ts';
 import type { Invocation } from '../model/input.ts';
 import { previewProviders } from './add-app.ts';
 import { previewLinesOf } from './add-migrations.ts';
-import { hostNames } from './deployments.ts';
-import { none } from './detect.ts';
+import { databaseStep, hostNames } from './deployments.ts';
+import { detect, none } from './detect.ts';
+import { isUsable } from './migrations/find.ts';
 import type { AnswerName } from './model/doubts.ts';
 import { previewMigrations } from './production-lines.ts';
+import { repositoryFiles } from './repository/repository-files.ts';
 import { databaseChoices } from './sections.ts';
 import { outputFor, previewOutputOf } from './visibility.ts';
 
@@ -22,6 +24,7 @@ export type Flags = Partial<Pick<Invocation, AnswerName | 'ci' | 'ciSource' | 'a
 
 /** The files as `init` has left them, or would without `--dry-run`. */
 export interface Outcome {
+  readonly cwd: string;
   /** Undefined if the plan's path has no valid file, as with `--ci` for the plans that the policy lists. */
   readonly plan: Plan | undefined;
   readonly policy: Policy | undefined;
@@ -45,7 +48,20 @@ const keepsLines = (used: readonly string[]): Miss => [
   'Remove them, then run the command again.',
 ];
 
-const database: Check = ({ database: name, addMigrations }, { plan }) => {
+/** Whether `--add-migrations` would add a line. */
+const canAddMigration = (flags: Flags, { cwd, plan }: Outcome): boolean =>
+  !flags.addMigrations &&
+  !(plan && previewMigrations(plan).length > 0) &&
+  detect(repositoryFiles(cwd), flags).migrations.some(isUsable);
+
+/** So that a plan that is generated again is for the same host. */
+const withUsedHost = (flags: Flags, plan: Plan | undefined): Flags => {
+  const appHost = flags.appHost ?? usedAmong(plan, hostNames)[0];
+  return appHost === undefined ? flags : { ...flags, appHost };
+};
+
+const database: Check = (flags, outcome) => {
+  const [{ database: name, databaseVariable: variable }, { plan }] = [flags, outcome];
   const used = usedAmong(
     plan,
     databaseChoices.map(({ id }) => id),
@@ -53,17 +69,20 @@ const database: Check = ({ database: name, addMigrations }, { plan }) => {
   if (name === undefined || used.includes(name)) return undefined;
   if (used.length > 0) return keepsLines(used);
   if (name === none) return undefined;
-  const step = again({ 'add-migrations': true, database: name }, 'add both');
+  const step = again(
+    { 'add-migrations': true, database: name, ...(variable && { 'database-variable': variable }) },
+    'add both',
+  );
   const why = 'an existing plan gets a database only with a migration';
-  return addMigrations ? [why, `Add a \`${name}.branch\` line to the plan.`] : [why, step];
+  return [why, canAddMigration(flags, outcome) ? step : databaseStep(withUsedHost(flags, plan), 'add only a database')];
 };
 
-const databaseVariable: Check = ({ databaseVariable: name, addMigrations }, { plan, isNewPlan }) => {
+const databaseVariable: Check = (flags, outcome) => {
+  const [{ databaseVariable: name }, { plan, isNewPlan }] = [flags, outcome];
   const lines = plan ? previewLinesOf(plan) : [];
   if (name === undefined || lines.some(({ params }) => JSON.stringify(params).includes(`"${name}"`))) return undefined;
   const why = 'no new line connects to a database';
-  if (isNewPlan || addMigrations || (plan && previewMigrations(plan).length > 0))
-    return [why, `Set ${name} in the lines of the plan that need it.`];
+  if (isNewPlan || !canAddMigration(flags, outcome)) return [why, `Set ${name} in the lines of the plan that need it.`];
   return [why, again({ 'add-migrations': true, 'database-variable': name }, 'add a migration that reads it')];
 };
 

@@ -26,6 +26,8 @@ import { readOnlyGuard } from '../control/poll-deployment.ts';
 /** A credential or secret that a line cannot run without. */
 interface MissingSecret {
   readonly line: string;
+  /** The run added the line, so the user will not find it in the plan. */
+  readonly isImplicit: boolean;
   /** The variable, or else the address in a secret store. */
   readonly name: string;
   readonly isVariable: boolean;
@@ -57,6 +59,7 @@ export function findMissingSecrets(
     ].map((lack) => ({
       ...lack,
       line: spec.id,
+      isImplicit: spec.redeploy !== undefined,
       problem: maskProblem(ports, lack.problem),
       mayArrive: mayArrive(ports, lack, spec, specs),
     })),
@@ -156,7 +159,8 @@ export function reportMissingSecrets(
 function namingAll(ports: Pick<Ports, 'mode'>, run: Run, first: Problem, missing: readonly MissingSecret[]): Problem {
   const byName = Map.groupBy(missing, ({ name }) => name);
   const names = [...byName].map(([name, uses]) => {
-    const [line, ...others] = new Set(uses.map((use) => use.line));
+    const inPlan = uses.filter(({ isImplicit }) => !isImplicit);
+    const [line, ...others] = new Set((inPlan.length > 0 ? inPlan : uses).map((use) => use.line));
     return `${name} (line ${line}${others.length > 0 ? ` and ${others.length} more` : ''})`;
   });
   const message = `This run has no usable value for ${names.join(', ')}.`;

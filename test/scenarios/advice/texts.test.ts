@@ -45,6 +45,8 @@ const values: Record<string, string | true> = {
     ci: 'github',
     'ci-source': 'acme/lockkeeper@abc1234',
     'from-version': '0.3.0',
+    'app-host': 'fly',
+    database: 'neon',
     'database-variable': 'DB',
     production: 'migrate,promote',
     plan: 'new.yaml',

@@ -109,6 +109,13 @@ describe('an apply writes nothing', () => {
     ]);
   });
 
+  it('and counts only the lines of the plan', () =>
+    playPlan(
+      planOf([db, env]),
+      ['VERCEL_TOKEN'],
+      [{ open: 'feat', expect: { problem: { code: 'PROVIDER_AUTH', says: 'VERCEL_TOKEN (line env).' } } }],
+    ));
+
   it('until the token is set', () =>
     playPlan(
       planOf([db, env]),

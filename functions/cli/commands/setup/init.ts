@@ -110,6 +110,7 @@ function filesAfter(files: Written, { plan: path }: InitInput, cwd: string): Omi
   const planText = files.planText ?? (existsSync(resolve(cwd, path)) ? undefined : files.text);
   const read = () => (planText ? readPlan(planText, path, registry, mergedRecipes(cwd)) : readPlanFile(cwd, path));
   return {
+    cwd,
     plan: orUndefined(read)?.plan,
     policy: (files.policyText ? readPolicy(files.policyText, policyPath) : readPolicyFile(cwd))?.policy,
     keptWorkflow: files.ci?.files.find(({ action }) => action === 'kept')?.path,

@@ -43,6 +43,8 @@ export function parseSource(text: string): Source {
 
 function fromAddress(text: string): Source | undefined {
   if (isOnNpm(text) || /^(https:\/\/|\.{0,2}\/)[\w.:/%+-]+\.tgz$/.test(text)) return { package: text };
+  // Without `./`, npm would take `vendor/x.tgz` for a repository on GitHub.
+  if (/^[\w.][\w./%+-]*\.tgz$/.test(text)) return { package: `./${text}` };
   const [, address, ref] = /^(?:git\+)?https:\/\/([^@#]+?)(?:\.git)?#(.+)$/.exec(text) ?? [];
   return address && ref ? inRepository(address, ref) : undefined;
 }

@@ -297,7 +297,7 @@ test('fills in or names the other variables that Python settings need to load', 
     django('SECRET_KEY = os.environ["SECRET_KEY"]\nMAIL = env("MAIL")\nDATABASES = {"default": env.db()}'),
   );
   expect(each('env')).toEqual({ migrate: { SECRET_KEY: password, DATABASE_URL: url } });
-  expect(text).toContain('also read MAIL, without a default');
+  expect(text).toContain('also read MAIL. If the migration fails without them');
 });
 
 test("a server's variables go to the server, and not to the frontend beside it", async () => {
@@ -362,10 +362,7 @@ test('Alembic runs in the folder that its configuration’s paths start in', asy
 });
 
 test.each<[string, Files]>([
-  [
-    'also read SALT, without',
-    { ...rails('<<: *base'), 'config/application.rb': 'ENV.fetch("SALT"); ENV.fetch("A", 1)' },
-  ],
+  ['also read SALT. If', { ...rails('<<: *base'), 'config/application.rb': 'ENV.fetch("SALT"); ENV.fetch("A", 1)' }],
   ['each of A_URL, B_URL', django('DATABASES = {"default": env.db("A_URL"), "old": env.db("B_URL")}')],
 ])('a note says "%s"', async (note, files) => {
   expect((await init(files)).text).toContain(note);
@@ -397,7 +394,7 @@ test.each<[string, Files]>([
   ['a fixed connection', rails('url: <%= Rails.application.credentials.url || ENV["DATABASE_URL"] %>')],
   ['Upgrade it', { ...drizzle('{ url: env.DB_URL }'), 'package.json': '{"dependencies":{"drizzle-kit":"^0.20.1"}}' }],
   [
-    'also read SALT, without',
+    'also read SALT. If',
     drizzle('{ url: env.DB_URL }', '({ DB_URL: z.url(), SALT: z.string(), AGE: z\n.int().optional() })'),
   ],
   ['needs TLS', knex("{ client: 'pg', connection: { host: env.DB_HOST, password: env.DB_PASSWORD, ssl: false } }")],
@@ -608,5 +605,5 @@ DATABASES = {"default": {"HOST": env("DBHOST"), "PASSWORD": env("DBPASS"), "OPTI
 ])('%s gets the settings that it needs for TLS', async (_, files, migrate) => {
   const { each, text } = await init(files);
   expect(each('env')).toMatchObject({ migrate });
-  expect(text).not.toContain('without a default');
+  expect(text).not.toContain('also read');
 });

@@ -83,6 +83,8 @@ async function ask({ text, accepts }: Query, prompt: Prompt): Promise<string | u
 
 export const doubtText = ({ saw, remedy }: Doubt): string => oneLine(`${saw} ${remedy}`.trim());
 
+export const doubtsHeading = 'Left out when this file was generated:';
+
 /** The comment that ends a new plan. Empty without doubts. */
 export function doubtComment(doubts: readonly Doubt[]): string {
   const rows = doubts.flatMap(({ saw, remedy, line }) => [
@@ -91,7 +93,7 @@ export function doubtComment(doubts: readonly Doubt[]): string {
     ...(line ? [`    - ${line}`] : []),
   ]);
   if (rows.length === 0) return '';
-  return `\n${['Left out when this file was generated:', ...rows].map((row) => `# ${oneLine(row)}\n`).join('')}`;
+  return `\n${[doubtsHeading, ...rows].map((row) => `# ${oneLine(row)}\n`).join('')}`;
 }
 
 /** Names the first few, since every package of a large workspace can be evidence. */

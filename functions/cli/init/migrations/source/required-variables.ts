@@ -14,7 +14,7 @@ const standIns = new Map<string, Expected>([
 ]);
 
 /**
- * The variables without which Python settings do not load, unless a `.env` file of the checkout has them.
+ * The variables that Python settings may need in order to load, unless a `.env` file of the checkout has them.
  * @param prefix what the framework's projects often put before a variable's name.
  */
 export function otherSettings(
@@ -52,7 +52,8 @@ export function schemaNotes(folder: ProjectFolder, code: string, given: Expected
   return missingNotes([...new Set(required)].filter((name) => !known.includes(name)));
 }
 
+/** A scan of the text cannot tell whether a read is guarded, so the note demands nothing. */
 export function missingNotes(names: readonly string[]): string[] {
-  const note = `Its settings also read ${names.join(', ')}, without a default. Add a value for each to its line's \`env\`.`;
+  const note = `Its settings also read ${names.join(', ')}. If the migration fails without them, add them to its line's \`env\`.`;
   return names.length > 0 ? [note] : [];
 }

@@ -8,6 +8,7 @@ import {
   isBelow,
   samples,
 } from '../../../definition/detection.ts';
+import { environmentOf, namesEnvironment, wordsOf } from '../../../definition/environment-names.ts';
 import { localSourcePath } from '../../../hcl/module-source.ts';
 import { parseHcl } from '../../../hcl/parse.ts';
 import {
@@ -147,5 +148,22 @@ function terraformRoot(files: Repository, path: string, body: Body): FoundStack 
     .flatMap(({ header }) => (header[0] === 'resource' || header[0] === 'module' ? header.join('.') : []))
     .sort()
     .join();
-  return { name: path, adapter: 'terraform', params, keys: [`folder:${path}`, ...keys], dependencies, outline, notes };
+  const root = { name: path, adapter: 'terraform', params, dependencies, outline, notes };
+  return { ...root, keys: [`folder:${path}`, ...keys], ...variableFileDoubt(params, varFiles) };
+}
+
+/**
+ * A root with a choice of variable files is probably applied once for each, and only its scripts know to which state.
+ * If its folder names an environment, the files are all for that one.
+ */
+function variableFileDoubt(params: FoundStack['params'], files: string[]): Pick<FoundStack, 'doubt' | 'paramsIn'> {
+  if (namesEnvironment(params.path) || (files.length < 2 && !files.some(namesEnvironment))) return {};
+  const meaningOf = (word: string): string => environmentOf.get(word) ?? word;
+  return {
+    doubt: `it may be applied once for each of ${files.join(', ')}. Each line needs its \`var_files\`, and its own \`workspace\` or \`backend_config\`.`,
+    paramsIn(environment) {
+      const own = files.filter((file) => wordsOf(file).map(meaningOf).includes(meaningOf(environment)));
+      return own.length === 1 ? { ...params, var_files: own } : params;
+    },
+  };
 }
