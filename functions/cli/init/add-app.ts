@@ -54,7 +54,7 @@ export async function addApp(flags: Answers, start: Draft, asking: Asking): Prom
     appended,
     ...otherHostNotes(plan),
     ...apps.flatMap(({ notes }) => notes),
-    ...(lines.length > 0 && databasesOf(plan).length === 0 ? noDatabaseNotes(flags) : []),
+    ...(lines.length > 0 && databasesOf(plan).length === 0 ? noDatabaseNotes(flags, detected) : []),
     ...apps
       .flatMap(({ todo }) => todo)
       .map(({ path, placeholder, hint }) => `Fill in ${path} (${placeholder}). ${hint}`),

@@ -211,6 +211,7 @@ function createdText(generated: Generated, dryRun: boolean, reader: Reader, scre
     ),
     ...editRows(edits, dryRun, screen),
     paragraph([
+      ...(dryRun ? ['Nothing was written. The steps below apply once these files exist.'] : []),
       ...warnings.map(({ message }) => open(message)),
       ...starter.todo.map(({ path, placeholder, hint }) => open(`Fill in ${path} (${placeholder}). ${hint}`)),
       ...(starter.buildAdvice ? [open(starter.buildAdvice)] : []),

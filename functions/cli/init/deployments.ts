@@ -89,9 +89,9 @@ export const databaseStep = ({ database, databaseVariable = 'DATABASE_URL', appH
   how: 'and copy its lines',
 });
 
-/** For new apps in a plan that creates no database. */
-export const noDatabaseNotes = (answers: Answers): string[] =>
-  answers.database === none
+/** For new apps in a plan that creates no database. An app on SQLite or MySQL could not use the advised one. */
+export const noDatabaseNotes = (answers: Answers, { migrations }: Detected): string[] =>
+  answers.database === none || migrations.some(({ tool }) => tool.refusal === 'other-database')
     ? []
     : [say(anyReader, "The preview's app gets no database.", databaseStep(answers, 'give it one'))];
 

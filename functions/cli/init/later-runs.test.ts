@@ -19,6 +19,13 @@ test('an app without a migration tool is told how to get a database', async () =
   }
 });
 
+test('an app on SQLite is not advised to take a PostgreSQL database', async () => {
+  const config = { 'drizzle.config.ts': "export default { dialect: 'sqlite', out: './drizzle' };" };
+  const { text } = await init({ ...hostFiles.fly, ...nextApp, ...config });
+  expect(text).toContain('not PostgreSQL');
+  expect(text).not.toContain('gets no database');
+});
+
 test('a later run removes the comments that it outdates, and names the host that remains', async () => {
   const top = scratchFolder();
   const after = (...flags: string[]) => initAs({ flags }, {}, top);

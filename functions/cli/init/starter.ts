@@ -176,7 +176,7 @@ function previewPlan(detected: Detected, answers: Answers, parts: Parts): PlanTe
       ...migrations.notes,
       ...apps.flatMap(({ notes }) => notes),
       ...(database ? sharedDatabaseNotes(hosted, apps) : emptyLineNotes(hosted)),
-      ...(!database && apps.length > 0 ? noDatabaseNotes(answers) : []),
+      ...(!database && apps.length > 0 ? noDatabaseNotes(answers, detected) : []),
     ],
     doubts: migrations.doubts,
   };

@@ -31,7 +31,7 @@ import type { CheckedFiles } from './doctor-files.ts';
 const stateNotChecked = warning(
   'state database',
   'not checked',
-  'Set LOCKKEEPER_STATE to a role’s secret to check it.',
+  'Set LOCKKEEPER_STATE to a role’s secret to check it, and to list the steps that an upgrade still needs.',
 );
 
 const tokens = 'whether the providers accept their tokens and the plans';

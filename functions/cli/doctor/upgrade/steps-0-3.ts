@@ -6,6 +6,7 @@ import type { PlanLine } from '../../../../shared/model/config/plan.ts';
 import { hasPurpose } from '../../../../shared/model/run/purpose/purpose.ts';
 import { traitsOf } from '../../../../shared/model/run/purpose/purpose-traits.ts';
 import type { Run } from '../../../../shared/model/run/run.ts';
+import { isProtected } from '../../../../shared/policy/policy.ts';
 import type { UpgradeStep } from './step.ts';
 import {
   environmentsWhere,
@@ -55,9 +56,9 @@ export const stepsTo03: readonly UpgradeStep[] = [
     cause: (team) =>
       environmentsWhere(
         team,
-        ({ protected: isProtected, commands }, name) =>
+        ({ commands }, name) =>
           team.mode === 'postgres' &&
-          !isProtected &&
+          !isProtected(team.policy, name) &&
           commands &&
           !commands.failureOutput &&
           hasLineIn(team, name, isCommand),

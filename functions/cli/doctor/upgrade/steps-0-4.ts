@@ -5,7 +5,7 @@ import { findMissingOrder } from '../../../../shared/engine/plan-file/migration-
 import { orUndefined } from '../../../../shared/errors/error.ts';
 import type { Plan, PlanLine } from '../../../../shared/model/config/plan.ts';
 import type { Policy } from '../../../../shared/model/config/policy.ts';
-import { environmentPolicy, environmentsIn } from '../../../../shared/policy/policy.ts';
+import { environmentPolicy, environmentsIn, isProtected } from '../../../../shared/policy/policy.ts';
 import { matchesGlob } from '../../../../shared/text/name-glob.ts';
 import { traitsOf } from '../../../../shared/model/run/purpose/purpose-traits.ts';
 import { activateLines } from '../../../../shared/plan/activate.ts';
@@ -182,7 +182,7 @@ export const stepsTo04: readonly UpgradeStep[] = [
     cause: (team) =>
       environmentsWhere(
         team,
-        (settings, name) => settings.protected && hasLineIn(team, name, ({ params }) => 'migrations' in params),
+        (_, name) => isProtected(team.policy, name) && hasLineIn(team, name, ({ params }) => 'migrations' in params),
       ),
     advice: [
       'Check who may read tool output. An approval request now stores the masked text of its new migrations for them.',

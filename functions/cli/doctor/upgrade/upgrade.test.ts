@@ -117,7 +117,7 @@ const cases: Record<string, readonly [Setup, Setup]> = {
     { lines: [root()], workflow: { text: 'fail-on-drift: true' } },
     { workflow: { text: 'fail-on-drift: true' } },
   ],
-  'migration-text': [{ lines: [migration] }, { lines: [{ ...migration, environments: ['preview'] }] }],
+  'migration-text': [{ lines: [{ ...migration, environments: ['production'] }] }, { lines: [{ ...migration, environments: ['preview'] }] }],
   'read-checks': [
     { production: waitFor(), workflow: {} },
     { production: waitFor(), workflow: { text: 'checks: read' } },
@@ -128,7 +128,7 @@ const cases: Record<string, readonly [Setup, Setup]> = {
   ],
   'failure-output': [
     { mode: 'postgres', lines: [command()], preview: { commands: {} } },
-    { mode: 'postgres', lines: [command()], preview: { commands: { failure_output: 'shown' } } },
+    { mode: 'postgres', lines: [command()], preview: { commands: { failure_output: 'shown' } }, production: { commands: {} } },
   ],
   'review-rules': [{ production: rule('deny') }, {}],
   'rejection-holds': [{ production: allow }, { production: rule('deny') }],

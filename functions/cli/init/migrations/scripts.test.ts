@@ -97,6 +97,15 @@ test('the flags of a remote call are not advised', async () => {
   expect(text).not.toContain('does not pass');
 });
 
+test('the flags of a script that develops migrations are not advised', async () => {
+  const scripts = { develop: 'prisma migrate dev --skip-seed' };
+  const schema = 'datasource db {\n provider = "postgresql"\n url = env("DATABASE_URL")\n}';
+  const files = { 'prisma/schema.prisma': schema, 'prisma/migrations/1_a/migration.sql': '' };
+  const { text, each } = await init({ ...app('prisma migrate deploy', scripts, 'prisma'), ...files });
+  expect(each('run')).toEqual({ migrate: ['npx', 'prisma', 'migrate', 'deploy'] });
+  expect(text).not.toContain('does not pass');
+});
+
 test('migrations without a known tool or script are named', async () => {
   expect((await init({ 'package.json': '{}', 'migrations/01-a.js': '' })).text).toContain('leaves out migrations.');
 });

@@ -18,7 +18,7 @@ const scriptCall = /^(.*?)\b(?:npm|pnpm|yarn|bun)(?: run)? ([\w:.-]+)(?: --(?= )
 const remoteCall = /^(heroku|fly|flyctl|ssh|kubectl) /;
 const applies = / (up|deploy|push|migrate(:latest)?)(?= |$)/g;
 const otherAction =
-  /(?<! -[\w-]+) (migrate:(?!latest)\w+|seed\S*|down|redo|create|new|generate|studio|reset|diff|resolve|status)( |$)/;
+  /(?<! -[\w-]+) (migrate:(?!latest)\w+|seed\S*|dev|down|redo|create|new|generate|studio|reset|diff|resolve|status)( |$)/;
 
 /** A script's commands, with those of its hooks and of the scripts that it calls. Each script is expanded once. */
 export function stepsOf(scripts: Readonly<Record<string, string>>, name: string): string[] {
