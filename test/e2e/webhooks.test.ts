@@ -101,8 +101,10 @@ describe('webhook responses', () => {
     const pull = openPull(harness, 'accepted', null);
     expect((await deliverPull(harness, pull, 'opened')).status).toBe(202);
     await harness.emulator.idle({ ignoreDelayed: true });
+    // A function reads its secret again once the cached one has expired, which depends on how long the file has run.
+    const { 'aws.GetSecretValue': _secretReads, ...requests } = (await harness.emulator.counts()).functions;
     // The other requests come from processing the inbound event.
-    expect((await harness.emulator.counts()).functions).toEqual({
+    expect(requests).toEqual({
       'dynamodb.PutItem': 1,
       'sqs.SendMessage': 1,
       'dynamodb.GetItem': expect.any(Number),
