@@ -42,7 +42,9 @@ const olderSourceNote =
 function earlierPinNotes(earlier: string): string[] {
   const { pin, pinnedVersion, writtenBy } = editionOf(earlier);
   if (!isEarlierVersion(pinnedVersion ?? writtenBy)) return [];
-  return [`The jobs still run ${pin}, which may lack commands that the new file uses. Before you merge it, run this again with --ci-source.`];
+  return [
+    `The jobs still run ${pin}, which may lack commands that the new file uses. Before you merge it, run this again with --ci-source.`,
+  ];
 }
 
 interface CiFile {

@@ -39,6 +39,8 @@ test('a line that waits for a deployment needs its token only in the job that wa
 
   expect((await run('apply', without)).report).toMatchObject({
     status: 'partial',
-    warnings: expect.arrayContaining([expect.objectContaining({ message: expect.stringContaining('CLERK_SECRET_KEY') })]),
+    warnings: expect.arrayContaining([
+      expect.objectContaining({ message: expect.stringContaining('CLERK_SECRET_KEY') }),
+    ]),
   });
 });

@@ -74,7 +74,9 @@ describe('with a state folder', () => {
   it('lists the steps for the state that 0.3.0 left', async () => {
     const result = await recorded('f8009abe2').run('doctor');
     expect(result).toMatchObject({ exit: 0, document: { upgrade: { from: '0.3.0' } } });
-    expect(result.text(plainScreen)).toMatch(/Upgrade from 0.3.0 to 0.4.0\n.* `lockkeeper doctor --from-version .* more steps/);
+    expect(result.text(plainScreen)).toMatch(
+      /Upgrade from 0.3.0 to 0.4.0\n.* `lockkeeper doctor --from-version .* more steps/,
+    );
   });
 
   it('lists those of 0.2.0 for its commands, once it is told the version', async () => {
@@ -109,7 +111,7 @@ describe('with a workflow', () => {
       from: '0.3.0',
       steps: [
         { id: 'update-pin' },
-{ id: 'replace-workflow', remedy: expect.stringContaining('init --ci gitlab --ci-source') },
+        { id: 'replace-workflow', remedy: expect.stringContaining('init --ci gitlab --ci-source') },
         { id: 'gitlab-npm' },
       ],
     });
@@ -131,8 +133,13 @@ describe('with a workflow', () => {
     await run('init --ci gitlab --ci-source https://git.example.test/lockkeeper-0.3.0.tgz');
     commit({ 'release.plan.yaml': planOf('shop').replace('"url"', '"environments":["preview"],"url"') });
 
-    expect((await run('init --ci gitlab')).text(plainScreen)).toContain('still run https://git.example.test/lockkeeper-0.3.0.tgz');
-    expect((await run('doctor')).document['upgrade']).toMatchObject({ from: '0.3.0', steps: [{ id: 'update-workflow' }] });
+    expect((await run('init --ci gitlab')).text(plainScreen)).toContain(
+      'still run https://git.example.test/lockkeeper-0.3.0.tgz',
+    );
+    expect((await run('doctor')).document['upgrade']).toMatchObject({
+      from: '0.3.0',
+      steps: [{ id: 'update-workflow' }],
+    });
   });
 
   it('lists the steps even if GitHub cannot be asked, and fails with that reason', async () => {

@@ -6,11 +6,11 @@ import { isBefore, productVersion } from '../../../../shared/runtime/version.ts'
 import { recentRuns } from '../../../../shared/store/runs/latest-runs.ts';
 import { Interrupted } from '../../../queries/interrupted.ts';
 import type { CommandResult } from '../../../queries/result.ts';
+import { git } from '../../checkout/git/git.ts';
 import { stateHome } from '../../checkout/project/state-home.ts';
 import { stateUrlOf } from '../../checkout/state-variables.ts';
 import type { Finding } from '../../doctor/report.ts';
 import { findEarlierWorkflows } from '../../doctor/upgrade/origin.ts';
-import { git } from '../../checkout/git/git.ts';
 import type { Team } from '../../doctor/upgrade/team.ts';
 import { upgradeOf, withUpgrade } from '../../doctor/upgrade/upgrade.ts';
 import { readWorkflow, type Workflow } from '../../doctor/workflow.ts';
@@ -54,8 +54,8 @@ async function modeOf(input: DoctorInput, context: Context, policy: Policy, work
 
 async function manifestsIn(cwd: string): Promise<string[]> {
   const patterns = ['package.json', 'pyproject.toml', '.python-version'].map((name) => `:(top,glob)**/${name}`);
-  const { ok, text } = await git(cwd, 'ls-files', ...patterns);
-  return ok ? text.split('\n').filter((path) => path !== '') : [];
+  const found = await git(cwd, 'ls-files', ...patterns);
+  return found.ok ? found.text.split('\n').filter((path) => path !== '') : [];
 }
 
 /** The checks have reported why a state cannot be read. A role that may not read runs only gets fewer steps. */

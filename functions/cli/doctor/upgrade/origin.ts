@@ -23,7 +23,13 @@ const versionOfEdition = ({ pinnedVersion, writtenBy }: Edition): string | undef
 const oldestFirst = (one: string, other: string): number => (isBefore(one, other) ? -1 : 1);
 
 /** Undefined if nothing shows an earlier version. A state that was read outranks the workflow's header, which a team may keep for years. */
-export function originOf({ deployedVersion, hasFirstFolder, runs, workflow, earlierWorkflows }: Team): Origin | undefined {
+export function originOf({
+  deployedVersion,
+  hasFirstFolder,
+  runs,
+  workflow,
+  earlierWorkflows,
+}: Team): Origin | undefined {
   if (isEarlierVersion(deployedVersion))
     return { version: deployedVersion, evidence: `The installation runs ${deployedVersion}.` };
   if (hasFirstFolder) return { version: '0.1.0', evidence: 'The state folder is from 0.1.0.' };
@@ -33,7 +39,10 @@ export function originOf({ deployedVersion, hasFirstFolder, runs, workflow, earl
   const [oldest] = releases.toSorted((one, other) => oldestFirst(versionOfRun(one), versionOfRun(other)));
   if (oldest && !isEarlierVersion(versionOfRun(oldest))) return undefined;
   if (oldest?.createdBy)
-    return { version: oldest.createdBy, evidence: `The last release to ${oldest.environment} used ${oldest.createdBy}.` };
+    return {
+      version: oldest.createdBy,
+      evidence: `The last release to ${oldest.environment} used ${oldest.createdBy}.`,
+    };
   const editions = [...earlierWorkflows, ...(workflow ? [workflow] : [])];
   const [version] = editions.map(versionOfEdition).filter(isEarlierVersion).toSorted(oldestFirst);
   if (version) return { version, evidence: `${workflow?.path} comes from ${version}.` };

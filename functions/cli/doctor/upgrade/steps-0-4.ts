@@ -5,10 +5,10 @@ import { findMissingOrder } from '../../../../shared/engine/plan-file/migration-
 import { orUndefined } from '../../../../shared/errors/error.ts';
 import type { Plan, PlanLine } from '../../../../shared/model/config/plan.ts';
 import type { Policy } from '../../../../shared/model/config/policy.ts';
-import { environmentPolicy, environmentsIn, isProtected } from '../../../../shared/policy/policy.ts';
-import { matchesGlob } from '../../../../shared/text/name-glob.ts';
 import { traitsOf } from '../../../../shared/model/run/purpose/purpose-traits.ts';
 import { activateLines } from '../../../../shared/plan/activate.ts';
+import { environmentPolicy, environmentsIn, isProtected } from '../../../../shared/policy/policy.ts';
+import { matchesGlob } from '../../../../shared/text/name-glob.ts';
 import { placeholderRelease } from '../../checkout/release.ts';
 import { commandInput, inputReference } from '../../ci/workflow-names.ts';
 import type { UpgradeStep } from './step.ts';

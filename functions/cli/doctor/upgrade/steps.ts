@@ -21,7 +21,9 @@ export const updateSteps: readonly UpgradeStep[] = [
     concerns: 'A generated workflow',
     cause: (team) => {
       const { workflow } = team;
-      return workflow && !workflow.isEdited && (!workflow.isCurrent || pinsEarlierVersion(team)) ? workflow.path : undefined;
+      return workflow && !workflow.isEdited && (!workflow.isCurrent || pinsEarlierVersion(team))
+        ? workflow.path
+        : undefined;
     },
     advice: [{ ...update, to: 'update the workflow and the Lockkeeper that it pins', how: 'and merge the result' }],
     page: 'docs/guides/upgrade.md#update',

@@ -38,10 +38,24 @@ function teamOf({ lines = [], production = {}, preview = {}, workflow, ...rest }
     missingJobs: [],
   } as const;
   return {
-    ...{ mode: workflow ? 'postgres' : 'folder', runs: [], variables: {}, earlierWorkflows: [], manifests: ['package.json'], ...rest },
+    ...{
+      mode: workflow ? 'postgres' : 'folder',
+      runs: [],
+      variables: {},
+      earlierWorkflows: [],
+      manifests: ['package.json'],
+      ...rest,
+    },
     policy: read.policy,
     plans: [plan],
-    workflow: workflow && { ...current, isEdited: false, isCurrent: true, pin: 'shop/lockkeeper@new', pinnedVersion: undefined, ...workflow },
+    workflow: workflow && {
+      ...current,
+      isEdited: false,
+      isCurrent: true,
+      pin: 'shop/lockkeeper@new',
+      pinnedVersion: undefined,
+      ...workflow,
+    },
   };
 }
 
@@ -66,7 +80,7 @@ const chart = {
   namespace: 'shop',
   kubeconfig: { secret: 'env://KUBECONFIG' },
 };
-const rule = (then: string) => ({ rules: [{ name: 'flags', match: { line: ['url'] }, then }] });
+const rule = (then: string, line = 'url') => ({ rules: [{ name: 'flags', match: { line: [line] }, then }] });
 const allow = rule('allow');
 const listItem = { id: 'item', adapter: 'http', op: 'list_item', api: 'shop', item: 'a', list_path: '/urls' };
 const deploy = (more: object = {}) => command({ id: 'ship', releases_code: true, ...more });
@@ -101,7 +115,7 @@ const cases: Record<string, readonly [Setup, Setup]> = {
     { production: { approval_channels: ['comment'] } },
   ],
   'uncommitted-files': [
-    { lines: [command()], production: { rules: [{ name: 'jobs', match: { line: ['j*'] }, then: 'allow' }] } },
+    { lines: [command()], production: rule('allow', 'j*') },
     { lines: [command()], production: allow },
   ],
   'rolled-back-code': [
@@ -117,7 +131,10 @@ const cases: Record<string, readonly [Setup, Setup]> = {
     { lines: [root()], workflow: { text: 'fail-on-drift: true' } },
     { workflow: { text: 'fail-on-drift: true' } },
   ],
-  'migration-text': [{ lines: [{ ...migration, environments: ['production'] }] }, { lines: [{ ...migration, environments: ['preview'] }] }],
+  'migration-text': [
+    { lines: [{ ...migration, environments: ['production'] }] },
+    { lines: [{ ...migration, environments: ['preview'] }] },
+  ],
   'read-checks': [
     { production: waitFor(), workflow: {} },
     { production: waitFor(), workflow: { text: 'checks: read' } },
@@ -128,7 +145,12 @@ const cases: Record<string, readonly [Setup, Setup]> = {
   ],
   'failure-output': [
     { mode: 'postgres', lines: [command()], preview: { commands: {} } },
-    { mode: 'postgres', lines: [command()], preview: { commands: { failure_output: 'shown' } }, production: { commands: {} } },
+    {
+      mode: 'postgres',
+      lines: [command()],
+      preview: { commands: { failure_output: 'shown' } },
+      production: { commands: {} },
+    },
   ],
   'review-rules': [{ production: rule('deny') }, {}],
   'rejection-holds': [{ production: allow }, { production: rule('deny') }],
@@ -236,7 +258,11 @@ describe('the earlier version', () => {
     ['an old workflow, without the state', { workflow: old }, '0.2.0'],
     ['an old workflow, and runs without a version', { workflow: old, runs: [run()] }, '0.2.0'],
     ['a regenerated workflow', { workflow: {}, earlierWorkflows: [before], runs: [run()] }, '0.2.0'],
-    ['a failed preview beside a new release', { runs: [run(today), run({ environment: 'preview', outcome: 'failed' })] }, undefined],
+    [
+      'a failed preview beside a new release',
+      { runs: [run(today), run({ environment: 'preview', outcome: 'failed' })] },
+      undefined,
+    ],
     ['an old workflow that runs this version', { workflow: old, runs: [run(today)] }, undefined],
   ])('with %s', (_, setup, version) => {
     expect(originOf(teamOf(setup))?.version).toBe(version);

@@ -4,9 +4,9 @@ import type { Reader } from '../../../../shared/advice/reader.ts';
 import { say } from '../../../../shared/advice/sentences.ts';
 import type { Advice, Step } from '../../../../shared/errors/advice.ts';
 import { plain } from '../../../../shared/render/text/escape.ts';
+import { count } from '../../../../shared/render/text/labels.ts';
 import { wrap, wrapLines } from '../../../../shared/render/text/wrap.ts';
 import { isBefore, productVersion } from '../../../../shared/runtime/version.ts';
-import { count } from '../../../../shared/render/text/labels.ts';
 import { capitalize } from '../../../../shared/text/quoted.ts';
 import type { CommandResult, Screen } from '../../../queries/result.ts';
 import { type Origin, originOf, pinsEarlierVersion } from './origin.ts';
@@ -60,7 +60,12 @@ export const withUpgrade = (result: CommandResult, upgrade: Upgrade, reader: Rea
   ...result,
   document: {
     ...result.document,
-    upgrade: { from: upgrade.origin?.version ?? null, to: productVersion, mayBeOlder: upgrade.origin?.mayBeOlder === true, steps: upgrade.steps },
+    upgrade: {
+      from: upgrade.origin?.version ?? null,
+      to: productVersion,
+      mayBeOlder: upgrade.origin?.mayBeOlder === true,
+      steps: upgrade.steps,
+    },
   },
   text: (screen) => result.text(screen) + upgradeText(upgrade, reader, screen),
 });
@@ -86,7 +91,9 @@ function upgradeText({ origin, steps, ifOlder }: Upgrade, reader: Reader, { colu
   const rows = [
     paint('open', title),
     ...(basis ? [wrapLines(plain(basis, basis.length), columns)] : []),
-    ...(items.length > 0 ? items : [`Coming from ${origin?.version}, your plans, policy, workflow and state call for no step.`]),
+    ...(items.length > 0
+      ? items
+      : [`Coming from ${origin?.version}, your plans, policy, workflow and state call for no step.`]),
     ...(origin && isBefore(origin.version, productVersion) ? [wrapLines(unseen, columns)] : []),
   ];
   return `\n${rows.join('\n')}\n`;
