@@ -12,18 +12,12 @@ import { usesInputs } from '../init/ci/gitlab-fields.ts';
 import { includeIn, mainPath } from '../init/ci/gitlab-include.ts';
 import { pipelineOf } from '../init/ci/pipeline.ts';
 import { projectHostOf, readProject } from '../init/ci/project.ts';
-import { placeholderIn } from '../init/ci/source.ts';
-import { type Finding, passed, warning } from './report.ts';
+import type { WorkflowFile } from './workflow-file.ts';
 
-export interface Workflow extends Edition {
-  readonly host: 'github' | 'gitlab';
+export interface Workflow extends Edition, WorkflowFile {
   readonly path: string;
-  readonly text: string;
   /** What `init` would write today. */
   readonly fresh: string;
-  /** `init` would not replace it. */
-  readonly isEdited: boolean;
-  readonly isCurrent: boolean;
   /** The ids of the jobs that only a new file has. */
   readonly missingJobs: readonly string[];
 }
@@ -67,24 +61,4 @@ async function generate(cwd: string, name: Workflow['host'], current: string, so
 function jobsOf(text: string): string[] {
   const file: { jobs?: object } = orUndefined(() => parse(text, { logLevel: 'error' })) ?? {};
   return Object.keys(file.jobs ?? file);
-}
-
-/** GitLab's settings need a token that only jobs have, so only the file is checked. */
-export function gitlabFindings(workflow: Workflow | undefined): Finding[] {
-  if (!workflow) return [];
-  const check = 'workflow file';
-  const placeholder = placeholderIn(workflow.text);
-  if (placeholder)
-    return [warning(check, `still uses ${placeholder}`, 'Replace that with your hosted copy of Lockkeeper.')];
-  if (workflow.isEdited)
-    return [
-      warning(check, 'edited or written by an older version, so its jobs were not checked', {
-        verb: 'init',
-        flags: { ci: 'gitlab', 'dry-run': true },
-        to: 'compare it with a new one',
-      }),
-    ];
-  if (workflow.isCurrent) return [passed(check, 'up to date')];
-  const update = { verb: 'init', flags: { ci: 'gitlab' }, how: 'and merge the result' } as const;
-  return [warning(check, 'out of date, so a job or step may be missing', update)];
 }

@@ -21,7 +21,8 @@ import { runChecks } from '../../doctor/installation/run-checks.ts';
 import type { NotifyCheck } from '../../doctor/notifications.ts';
 import { doctorResult, type Finding, warning } from '../../doctor/report.ts';
 import type { Team } from '../../doctor/upgrade/team.ts';
-import { gitlabFindings, type Workflow } from '../../doctor/workflow.ts';
+import type { Workflow } from '../../doctor/workflow.ts';
+import { checkWorkflowFile } from '../../doctor/workflow-file.ts';
 import type { Context } from '../../model/context.ts';
 import type { Invocation } from '../../model/input.ts';
 import { failureResult } from '../../output/problem-text.ts';
@@ -43,6 +44,7 @@ export type DoctorInput = NotifyCheck & Pick<Invocation, 'fromVersion'>;
 interface Setup {
   readonly files: CheckedFiles;
   readonly workflow: Workflow | undefined;
+  readonly hasNotify: boolean;
   /** The checks that every way to run has. */
   readonly notified: () => Promise<Finding[]>;
 }
@@ -60,13 +62,13 @@ export const examiners: Readonly<
   installation: examineInstallation,
 };
 
-/** Where runs use committed files, or only a test is asked for, an error in the working tree fails nothing. */
+/** Turns failures into warnings. Where runs use committed files, an error in the working tree stops nothing. */
 const asNotes = (findings: readonly Finding[]): Finding[] => findings.map((finding) => ({ ...finding, ok: true }));
 
 async function examineFolder(
   input: DoctorInput,
   context: CommandContext,
-  { files, notified }: Setup,
+  { files, hasNotify, notified }: Setup,
 ): Promise<Examined> {
   const { checkStateFolder, isFirstFolder } = await import('../../doctor/state-folder.ts');
   if (files.findings.length === 0 && !input.sendTest && !existsSync(resolve(context.cwd, input.stateDir)))
@@ -77,7 +79,8 @@ async function examineFolder(
     );
   const state = await checkStateFolder(input, context.cwd, context.backend);
   const own = [...files.findings, ...state];
-  const findings = [...(input.sendTest ? asNotes(own) : own), ...(await notified())];
+  // With notifications, the exit code has always been theirs alone.
+  const findings = [...(hasNotify ? asNotes(own) : own), ...(await notified())];
   const subject = ['this repository', files.problem?.code ?? 'STATE_FOLDER'] as const;
   const isOpen = state.some(({ check, ok }) => check === 'state folder' && ok);
   const hasFirstFolder = isOpen && isFirstFolder(input, context.cwd);
@@ -99,19 +102,21 @@ async function examineCi(
   const { state, current } =
     url === undefined ? { state: [stateNotChecked], current: {} } : await examineDatabase(url, input, context);
   let refusal: Problem | undefined;
-  const atHost = isOnGithub
+  const atGithub = isOnGithub
     ? await checkGithubSettings(context, current).catch((error: unknown) => {
         const findings = notChecked('GitHub environments')(error);
         if (url !== undefined) return findings;
         refusal = problemOf(error);
         return findings.map((finding) => ({ ...finding, ok: false }));
       })
-    : gitlabFindings(workflow);
+    : [];
   const findings = [
     ...state,
     ...(await checkStateSetting(context)),
     ...deploymentFindingsInCi(files.policy),
-    ...atHost,
+    ...atGithub,
+    // GitLab's settings need a token that only jobs have, so only the file is checked.
+    ...(workflow?.host === 'gitlab' ? [checkWorkflowFile(workflow)] : []),
     ...asNotes(files.findings),
     ...(await notified()),
   ];

@@ -2,6 +2,7 @@ import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { createRedactor } from '../../../../shared/redact/redactor.ts';
+import { entryFor } from '../../../../test/support/harness/notifications.ts';
 import { extractFixture } from '../../../../test/upgrade/released/release-folder.ts';
 import { type CommandResult, plainScreen } from '../../../queries/result.ts';
 import { localProject, planOf, policyOf } from '../../backends/local/project.fixture.ts';
@@ -69,6 +70,16 @@ describe('with a state folder', () => {
     const result = await team(files).run('doctor');
     expect(result).toMatchObject({ exit: 1, problem: { code } });
     expect(checksOf(result)).toContainEqual(expect.stringMatching(`^failed ${check}: .*${place}`));
+  });
+
+  it('only warns of a bad plan if the policy has `notify`, where earlier versions exit with 0', async () => {
+    const notify = [entryFor('webhook')];
+    const result = await team({
+      'release.plan.yaml': 'version: 1\nchanges: 3\n',
+      'lockkeeper.yaml': JSON.stringify({ version: 1, notify }),
+    }).run('doctor');
+    expect(checksOf(result)).toContainEqual(expect.stringMatching(/^ok plan file: release.plan.yaml:2/));
+    expect(result.exit).toBe(0);
   });
 
   it('lists the steps for the state that 0.3.0 left', async () => {

@@ -34,7 +34,8 @@ export async function doctorCommand(input: DoctorInput, context: CommandContext)
     hasNotify ? (await import('../../doctor/notifications.ts')).notifyFindings(input, context) : [];
   const workflow = input.installation === undefined && !input.sim ? await readWorkflow(context.cwd) : undefined;
   const mode = await modeOf(input, context, policy, workflow);
-  const { result, mayReadState, ...seen } = await examiners[mode](input, context, { files, workflow, notified });
+  const setup = { files, workflow, hasNotify, notified };
+  const { result, mayReadState, ...seen } = await examiners[mode](input, context, setup);
   const runs = mayReadState ? await runsIn(context) : [];
   const team: Team = {
     ...{ ...seen, mode, policy, plans, workflow, runs },

@@ -13,8 +13,8 @@ import { sourceIfUnedited, withChecksum } from '../../init/ci/checksum.ts';
 import { eventTypes, github } from '../../init/ci/github.ts';
 import { environmentsOf, type Pipeline, pipelineOf, variablesOf } from '../../init/ci/pipeline.ts';
 import { readProject } from '../../init/ci/project.ts';
-import { placeholderIn } from '../../init/ci/source.ts';
 import { type Finding, failure, passed, warning } from '../report.ts';
+import { checkWorkflowFile } from '../workflow-file.ts';
 import { triggerFindings } from './github-triggers.ts';
 
 export async function workflowFindings(
@@ -136,24 +136,8 @@ function checkPlans(needs: readonly NeededEnvironment[], pipeline: Pipeline): Fi
 const isSameText = (left: string, right: string): boolean =>
   left.replaceAll('\r\n', '\n') === right.replaceAll('\r\n', '\n');
 
-/** Compares the workflow with the one that `init` would write today. Only that one is known to work. */
 function checkWorkflowText(text: string, pipeline: Pipeline): Finding {
-  const check = 'workflow file';
-  const placeholder = placeholderIn(text);
-  if (placeholder)
-    return failure(check, `still uses ${placeholder}`, 'Replace that with your hosted copy of Lockkeeper.');
   const source = sourceIfUnedited(text);
-  if (source === undefined)
-    return warning(
-      check,
-      'edited or written by an older version, so its filters, conditions, permissions and steps were not checked',
-      { verb: 'init', flags: { ci: 'github', 'dry-run': true }, to: 'compare it with a new one' },
-    );
-  return isSameText(text, withChecksum(github.text(pipeline, source)))
-    ? passed(check, 'up to date')
-    : warning(check, 'out of date, so a job or step may be missing', {
-        verb: 'init',
-        flags: { ci: 'github' },
-        how: 'and merge the result',
-      });
+  const isCurrent = source !== undefined && isSameText(text, withChecksum(github.text(pipeline, source)));
+  return checkWorkflowFile({ host: 'github', text, isEdited: source === undefined, isCurrent });
 }
