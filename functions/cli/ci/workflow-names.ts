@@ -19,3 +19,6 @@ export const reviewName = (environment: string): string => `${environment}-revie
 /** A job's id has no dots. */
 export const githubJobId = (verb: string, environment: string): string => `${verb}-${environment.replaceAll('.', '_')}`;
 export const gitlabJobId = (verb: string, environment: string): string => `lockkeeper:${verb}:${environment}`;
+
+/** The workflows of 0.2.0 read a pair of secrets instead. */
+export const readsOneSecret = (workflow: string): boolean => /\bLOCKKEEPER_STATE\b/.test(workflow);

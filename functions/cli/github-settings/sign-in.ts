@@ -1,5 +1,7 @@
 /** Checks that the user's `gh` can work with a host. */
+
 import { usageError } from '../../../shared/errors/error.ts';
+import { isBefore } from '../../../shared/runtime/version.ts';
 import { inCi } from '../checkout/git/ci-variables.ts';
 import type { GhResult } from '../checkout/git/gh.ts';
 import type { Context } from '../model/context.ts';
@@ -26,7 +28,6 @@ function whyNot({ ok, stdout }: GhResult, host: string): [message: string, hint:
   if (!ok) return ['`gh` is not installed, or does not start.', install];
   // A build from source has no number.
   const [, version] = /^gh version (\d+\.\d+\.\d+)/.exec(stdout) ?? [];
-  if (version && version.localeCompare(minimumGh, 'en', { numeric: true }) < 0)
-    return [`\`gh\` ${version} is too old.`, install];
+  if (version && isBefore(version, minimumGh)) return [`\`gh\` ${version} is too old.`, install];
   return [`\`gh\` is not signed in to ${host}.`, 'Run `gh auth login`, then try again.'];
 }

@@ -14,7 +14,7 @@ import { isEarlierVersion } from '../../../shared/runtime/version.ts';
 import type { CommandResult, Screen } from '../../queries/result.ts';
 import { declareState } from '../checkout/project/declare-state.ts';
 import { repositoryRoot } from '../checkout/project/project-folder.ts';
-import { githubPath, gitlabPath, mergePreviewVerb } from '../ci/workflow-names.ts';
+import { githubPath, gitlabPath, mergePreviewVerb, readsOneSecret } from '../ci/workflow-names.ts';
 import type { Context } from '../model/context.ts';
 import type { Input } from '../model/input.ts';
 import { editionOf, sourceIfUnedited, withChecksum } from './ci/checksum.ts';
@@ -133,8 +133,6 @@ export async function createWorkflow(
     },
   };
 }
-
-const readsOneSecret = (workflow: string): boolean => /\bLOCKKEEPER_STATE\b/.test(workflow);
 
 /** A workflow that knows only the pair of secrets may pin a version that would refuse a policy with `state`. */
 async function declareFor(

@@ -1,6 +1,6 @@
 import { policyPath } from '../../../../shared/policy/policy.ts';
 import { stateHome } from '../../checkout/project/state-home.ts';
-import { githubPath, gitlabPath } from '../../ci/workflow-names.ts';
+import { githubPath, gitlabPath, readsOneSecret } from '../../ci/workflow-names.ts';
 import { workflowText } from '../../github-settings/workflow-needs.ts';
 import type { Context } from '../../model/context.ts';
 import { type Finding, warning } from '../report.ts';
@@ -20,7 +20,7 @@ export async function checkStateSetting({
   const says = `${policyPath} has no \`state\`, so a clone without the secret would start a second ledger`;
   const update = { verb: 'init', flags: { ci: host.ci }, how: 'and merge its changes' } as const;
   // `init` adds the setting only for a workflow that reads the one secret, which that of 0.2.0 does not.
-  const isFirstForm = !/\bLOCKKEEPER_STATE\b/.test(workflowText(cwd, host.path));
+  const isFirstForm = !readsOneSecret(workflowText(cwd, host.path));
   const flags = { ...update.flags, 'ci-source': { blank: 'source' } };
   return [warning('state setting', says, isFirstForm ? { ...update, flags, first: `delete ${host.path}` } : update)];
 }

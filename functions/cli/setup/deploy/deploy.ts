@@ -3,6 +3,7 @@ import type { StackEvent } from '@aws-sdk/client-cloudformation';
 import type { SetupPackage, SetupPackages } from '../../../../infra/constructs/settings.ts';
 import { usageError } from '../../../../shared/errors/error.ts';
 import { githubSiteUrl } from '../../../../shared/platform/github/client/urls.ts';
+import { isBefore } from '../../../../shared/runtime/version.ts';
 import { type CfnStack, requireOutputs } from '../../backends/remote/outputs.ts';
 import { isDeployedBySetup, remediesFor } from '../../backends/remote/remedies.ts';
 import { memoryCapOf } from '../../doctor/installation/memory.ts';
@@ -177,7 +178,7 @@ function checkUpdatable({ installation, version }: SetupSession, { status, outpu
     );
   const deployed = outputs['Version'] ?? '';
   const release = (text: string): string => text.replace(/[-+].*/, '');
-  if (release(deployed).localeCompare(release(version), 'en', { numeric: true }) > 0)
+  if (isBefore(release(version), release(deployed)))
     throw setupFailed(
       `${installation} runs version ${deployed} and cannot be downgraded to ${version}.`,
       `Install Lockkeeper ${deployed} or later.`,
