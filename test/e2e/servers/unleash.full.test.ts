@@ -43,11 +43,12 @@ it.runIf(hasTools)('a strategy keeps the variants and segments that people add',
   }
   await unleash.call('POST', features, { name: 'wishlist' });
 
-  // A branch's own policy allows nothing until it is merged.
   git('checkout', '--quiet', '-b', 'wishlist');
-  commitFiles(folder, allowing(unleash, 'preview'));
   plan(planOf(unleash.host, 50));
   expect(await run('apply', 2)).toContain(`{ host: "${unleash.host}", addresses: ["127.0.0.1", "::1"] }`);
+  // A branch's own policy allows nothing until it is merged.
+  commitFiles(folder, allowing(unleash, 'preview'));
+  expect(await run('apply', 2)).toContain('already allows this, but runs read the one on main');
   expect(await live()).toEqual([]);
   git('branch', '--force', 'main');
 
