@@ -86,7 +86,7 @@ export const decisions: readonly ProtocolMutant[] = [
   {
     name: 'a stale plan takes priority over a failed line',
     edits: [replace('phase.failure-beats-stale', '$stale && $_ && $_', '$stale')],
-    breaks: 'I12',
+    breaks: 'I2',
     caughtBy: { case: 'failure-after-stale' },
   },
   {
