@@ -20,5 +20,5 @@ export const reviewName = (environment: string): string => `${environment}-revie
 export const githubJobId = (verb: string, environment: string): string => `${verb}-${environment.replaceAll('.', '_')}`;
 export const gitlabJobId = (verb: string, environment: string): string => `lockkeeper:${verb}:${environment}`;
 
-/** The workflows of 0.2.0 read a pair of secrets instead. */
+/** Whether the jobs read LOCKKEEPER_STATE. Workflows from 0.2.0 read the database URL and the key from two secrets. */
 export const readsOneSecret = (workflow: string): boolean => /\bLOCKKEEPER_STATE\b/.test(workflow);

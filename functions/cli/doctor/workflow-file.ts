@@ -6,14 +6,14 @@ import { type Finding, failure, passed, warning } from './report.ts';
 export interface WorkflowFile {
   readonly host: 'github' | 'gitlab';
   readonly text: string;
-  /** `init` would not replace it. */
+  /** The file was edited by hand or has no checksum, so `init` does not overwrite it. */
   readonly isEdited: boolean;
   readonly isCurrent: boolean;
 }
 
 const hosts = {
   github: { reportPlaceholder: failure, unchecked: 'filters, conditions, permissions and steps' },
-  // Earlier versions did not read GitLab's file, so nothing in it may change the exit code.
+  // Only a warning, so that scripts in which `doctor` passes with this file keep working.
   gitlab: { reportPlaceholder: warning, unchecked: 'jobs' },
 } as const;
 

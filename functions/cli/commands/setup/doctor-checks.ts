@@ -62,7 +62,7 @@ export const examiners: Readonly<
   installation: examineInstallation,
 };
 
-/** Turns failures into warnings. Where runs use committed files, an error in the working tree stops nothing. */
+/** Shows failures without changing the exit code. CI and installations run committed files, so a local error stops no run. */
 const asNotes = (findings: readonly Finding[]): Finding[] => findings.map((finding) => ({ ...finding, ok: true }));
 
 async function examineFolder(
@@ -79,7 +79,7 @@ async function examineFolder(
     );
   const state = await checkStateFolder(input, context.cwd, context.backend);
   const own = [...files.findings, ...state];
-  // With notifications, the exit code has always been theirs alone.
+  // With `notify`, scripts may rely on an exit code that reports only the notification checks.
   const findings = [...(hasNotify ? asNotes(own) : own), ...(await notified())];
   const subject = ['this repository', files.problem?.code ?? 'STATE_FOLDER'] as const;
   const isOpen = state.some(({ check, ok }) => check === 'state folder' && ok);
